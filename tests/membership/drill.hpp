@@ -106,22 +106,39 @@ private:
   std::uint64_t orders_ = 0;
 };
 
-/// Durable nodes with the names a, b and so on, which stop as a service does.
-class durable_drill : public drill {
+/// Nodes with the names a, b and so on, which stop as a service does.
+class service_drill : public drill {
 public:
-  explicit durable_drill(std::uint64_t n, std::uint32_t protocol = protocol_newest,
-                         stop_kind at_stop = stop_kind::step_aside) {
+  service_drill(std::uint64_t n, bool durable, std::uint32_t protocol = protocol_newest,
+                stop_kind at_stop = stop_kind::step_aside)
+      : durable_{durable}, protocol_{protocol}, at_stop_{at_stop} {
     for (std::uint64_t id = 1; id <= n; ++id) {
-      auto o = named(id, std::string(1, static_cast<char>('a' + id - 1)));
-      o.self.durable = true;
-      o.self.protocol_version = protocol;
-      o.at_stop = at_stop;
-      start(o);
+      add(id);
       run(1s);
     }
   }
 
+  void add(std::uint64_t id, std::uint64_t seed = 1) {
+    auto o = named(id, std::string(1, static_cast<char>('a' + id - 1)));
+    o.contacts = id == 1 ? ids({}) : ids({seed});
+    o.self.durable = durable_;
+    o.self.protocol_version = protocol_;
+    o.at_stop = at_stop_;
+    start(o);
+  }
+
   [[nodiscard]] bool is_marked(std::uint64_t id) { return find(content(), {id})->stopping; }
+
+private:
+  bool durable_;
+  std::uint32_t protocol_;
+  stop_kind at_stop_;
+};
+
+struct durable_drill : service_drill {
+  explicit durable_drill(std::uint64_t n, std::uint32_t protocol = protocol_newest,
+                         stop_kind at_stop = stop_kind::step_aside)
+      : service_drill{n, true, protocol, at_stop} {}
 };
 
 } // namespace membership_test

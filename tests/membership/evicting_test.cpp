@@ -335,14 +335,50 @@ TEST_CASE("D14: no member is evicted when all disks fail") {
 
 TEST_CASE("a silent voter that is one too many needs no successor") {
   drill b{5};
+  fall_silent(b, 2);
   b.evict(5, 1);
   b.run(1s);
   REQUIRE(b.voters() == ids({1, 2, 3, 4})); // of which parity would seat three
-  fall_silent(b, 2);
-  b.run(11s);
+  b.run(10s);
   CHECK(b.voters() == ids({1, 3, 4}));
   CHECK(b.line(1, decision::eviction)
         == "member 2 was silent for 10000 ms, and there are more voters than seats");
+}
+
+TEST_CASE("a silent voter needs no successor after three times evict_after_ms, across terms") {
+  drill b{5};
+  fall_silent(b, 4);
+  fall_silent(b, 5);
+  for (int term = 0; term < 7; ++term) {
+    b.run(4s);
+    b.lead(1);
+  }
+  CHECK(b.voters() == ids({1, 2, 3, 4, 5}));
+  b.run(5s);
+  CHECK(b.voters() == ids({1, 2, 3}));
+  CHECK_FALSE(b.listed(4));
+}
+
+TEST_CASE("one silent voter of five leaves three voters and a temporary listener") {
+  drill b{5};
+  fall_silent(b, 2);
+  b.run(31s);
+  CHECK(b.line(1, decision::eviction)
+        == "member 2 was silent for 30000 ms, and the other voters are enough");
+  CHECK(b.voters() == ids({1, 3, 4}));
+  CHECK(b.listed(5));
+}
+
+TEST_CASE("silence takes no group below three voters, or below min_voters") {
+  for (const auto& [nodes, min_voters] : {std::pair{3U, 1U}, {5U, 4U}, {5U, 5U}}) {
+    drill b{nodes};
+    b.order_at(1, set_rules{{.min_voters = min_voters}});
+    b.run(1s);
+    fall_silent(b, 2);
+    b.run(10min);
+    CHECK(b.voters().size() == nodes);
+    CHECK(b.lines(1, decision::eviction) == 0);
+  }
 }
 
 TEST_CASE("marked voters that the floor holds take no successor away from a silent one") {

@@ -211,7 +211,10 @@ private:
           departed.insert(m.id);
           REQUIRE(m.status != standing::present);
         }
-      if (!from.joint() && to.joint())
+      const bool restores_parity = detail::sitting(from) == from.voters && to.voters.size() >= 3
+                                   && to.voters.size() + 1 == from.voters.size()
+                                   && to.voters.size() % 2 == 1;
+      if (!from.joint() && to.joint() && !restores_parity)
         for (auto id : detail::sitting(from))
           REQUIRE(detail::is_among(to.voters, id));
     }

@@ -52,6 +52,45 @@ TEST_CASE("a stop waits for a lagging listener only while no other listener is r
   CHECK(b.voters() == ids({1, 4, 5}));
 }
 
+TEST_CASE("a stop that would cost the majority waits for a successor that pauses") {
+  durable_drill b{2};
+  b.silent = {{2}};
+  b.run(1'400ms);
+  b.step_aside(1);
+  b.run(7s);
+  CHECK_FALSE(b.end_of(1));
+  b.silent = {};
+  b.show_all();
+  b.run(1s);
+  CHECK(b.voters() == ids({2}));
+  REQUIRE(b.end_of(1) == leave_outcome::kept_seat);
+  CHECK(b.node(1).ends.back().without_seat);
+}
+
+TEST_CASE("a stop does not wait for a successor whose process has ended") {
+  durable_drill b{2};
+  b.run(100ms);
+  b.crash(2);
+  b.step_aside(1);
+  b.run(1s);
+  CHECK(b.end_of(1) == leave_outcome::kept_seat);
+}
+
+TEST_CASE("a voter without a leader waits only if the others need its vote, and can use it") {
+  for (const auto nodes : {3U, 4U}) {
+    durable_drill b{nodes};
+    b.ask(2, stop_announced{});
+    b.ask(3, stop_announced{});
+    b.run(100ms);
+    b.leaderless();
+    b.step_aside(2);
+    b.run(8s);
+    CHECK(b.end_of(2).has_value() == (nodes == 3));
+    b.run(2s);
+    CHECK(b.end_of(2) == leave_outcome::kept_seat);
+  }
+}
+
 TEST_CASE("the stop that ends the majority warns, and names the voters") {
   durable_drill b{3};
   b.step_aside(2);
@@ -74,6 +113,19 @@ TEST_CASE("before protocol version 8, a voter keeps its seat and warns") {
   b.run(1s);
   CHECK_FALSE(b.is_marked(2));
   CHECK(b.voters() == ids({1, 2, 3}));
+}
+
+TEST_CASE("the last node of a cluster without directories does not wait for a leader") {
+  membership_test::service_drill b{3, false};
+  for (const auto id : {1U, 2U, 3U})
+    b.ask(id, stop_announced{});
+  b.run(5s);
+  b.crash(1);
+  b.crash(2);
+  b.leaderless();
+  b.step_aside(3);
+  b.run(2s);
+  CHECK(b.end_of(3) == leave_outcome::kept_seat);
 }
 
 TEST_CASE("a node without a directory leaves when it steps aside") {

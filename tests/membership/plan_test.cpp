@@ -147,11 +147,35 @@ TEST_CASE("a claimant that does not catch up is passed over, and takes a later s
   CHECK(bare(plan(all_ready(now))) == idle(plan_reason::settled));
 }
 
-TEST_CASE("a sitting voter beyond the seats stays: parity never takes a seat") {
-  auto now = group(4, {1, 2, 3, 4});
+TEST_CASE("a sitting voter keeps its seat from a listener with a lower rank") {
+  CHECK(bare(plan(all_ready(group(5, {2, 3, 4}, 3), {2}))) == idle(plan_reason::settled));
+}
+
+TEST_CASE("S9: an even group becomes odd, and keeps its leader and its zones") {
+  CHECK(bare(plan(all_ready(group(4, {1, 2, 3, 4})))) == to({1, 2, 3}));
+  CHECK(bare(plan(all_ready(group(4, {1, 2, 3, 4}), {4}))) == to({1, 2, 4}));
+  CHECK(bare(plan(all_ready(group(6, {1, 2, 3, 4, 5, 6}, 7)))) == to({1, 2, 3, 4, 5}));
+  CHECK(bare(plan(all_ready(test_support::zoned("AABC", 5), {2}))) == to({2, 3, 4}));
+}
+
+TEST_CASE("an even group stays while a member is marked, or a voter is silent or lags") {
+  auto now = group(5, {1, 2, 3, 4});
+  at(now, 5).stopping = true;
   CHECK(bare(plan(all_ready(now))) == idle(plan_reason::settled));
-  now = group(5, {2, 3, 4}, 3);
-  CHECK(bare(plan(all_ready(now, {2}))) == idle(plan_reason::settled));
+  auto in = all_ready(group(4, {1, 2, 3, 4}));
+  of(in, 2).caught_up = false;
+  CHECK(bare(plan(in)) == idle(plan_reason::settled));
+  silence(in, 2);
+  CHECK(bare(plan(in)) == idle(plan_reason::settled));
+}
+
+TEST_CASE("parity takes no group below three voters, or below min_voters") {
+  auto two = group(2, {1, 2});
+  two.rules.min_voters = 1;
+  CHECK(bare(plan(all_ready(two))) == idle(plan_reason::settled));
+  auto four = group(4, {1, 2, 3, 4});
+  four.rules.min_voters = 4;
+  CHECK(bare(plan(all_ready(four))) == idle(plan_reason::settled));
 }
 
 TEST_CASE("M3: no change without a majority in contact in both halves") {
@@ -394,16 +418,25 @@ TEST_CASE("fewer seats keep the spread, whichever voter leads") {
 
 namespace {
 
-/// Returns the plan once the `stopping` members have drained, while the `silent` ones do not reply.
-plan_result in_a_stop(configuration now, std::initializer_list<std::uint64_t> stopping,
-                      std::initializer_list<std::uint64_t> silent = {}) {
+/// Returns the input of a decision on the `stopping` members, while the `lost` ones do not reply.
+/// All members are durable, except for those in `in_memory`.
+plan_input stop_of(configuration now, std::initializer_list<std::uint64_t> stopping,
+                   std::initializer_list<std::uint64_t> lost = {},
+                   std::initializer_list<std::uint64_t> in_memory = {}) {
+  for (auto& m : now.members)
+    m.durable = std::ranges::count(in_memory, m.id.value) == 0;
   for (const auto id : stopping)
     at(now, id).stopping = true;
   auto in = all_ready(now);
   in.decides_stops = true;
-  for (const auto id : silent)
-    of(in, id) = {.id = {id}, .passed_over = true};
-  return bare(plan(in));
+  for (const auto id : lost)
+    of(in, id) = {.id = {id}, .passed_over = true, .lost = true};
+  return in;
+}
+
+plan_result in_a_stop(configuration now, std::initializer_list<std::uint64_t> stopping,
+                      std::initializer_list<std::uint64_t> lost = {}) {
+  return bare(plan(stop_of(std::move(now), stopping, lost)));
 }
 
 } // namespace
@@ -424,7 +457,7 @@ TEST_CASE("a stop of all nodes keeps all voters") {
   CHECK(in_a_stop(group(6, {1, 2, 3, 4, 5}), {1, 2, 3, 4, 5, 6}) == idle(plan_reason::keeps_floor));
 }
 
-TEST_CASE("a stop unseats silent voters down to the floor") {
+TEST_CASE("a stop unseats lost voters down to the floor") {
   CHECK(in_a_stop(group(5, {1, 2, 3, 4, 5}), {2}, {4, 5}) == to({1, 2, 3}));
   CHECK(in_a_stop(group(4, {1, 2, 3}), {2}, {3}) == to({1, 2, 4}));
 }
@@ -434,10 +467,33 @@ TEST_CASE("crashed voters do not keep a listener from the seat of a voter that s
   CHECK(in_a_stop(group(6, {1, 2, 3}), {2, 3}, {4, 5}) == to({1, 2, 6}));
 }
 
-TEST_CASE("of two voters that stop, the durable one keeps a seat") {
-  auto now = group(4, {1, 2, 3});
-  at(now, 3).durable = true;
-  CHECK(in_a_stop(now, {2, 3}) == to({1, 3, 4}));
+TEST_CASE("a voter that may only pause keeps its seat before a voter that stops") {
+  auto in = stop_of(group(4, {1, 2, 3}), {2});
+  silence(in, 3);
+  CHECK(bare(plan(in)) == to({1, 3, 4}));
+  in = stop_of(group(6, {1, 2, 3, 4, 5}), {1, 2, 3});
+  silence(in, 4);
+  silence(in, 5);
+  CHECK(bare(plan(in)) == to({1, 2, 4, 5, 6}));
+}
+
+TEST_CASE("no voter goes if the majority needs those that stop, beside voters that pause") {
+  auto in = stop_of(group(6, {1, 2, 3, 4, 5}), {2, 3});
+  silence(in, 4);
+  silence(in, 5);
+  CHECK(bare(plan(in)) == idle(plan_reason::keeps_floor));
+}
+
+TEST_CASE("a voter without a directory that waits for its successor displaces none that pauses") {
+  auto in = stop_of(group(7, {1, 2, 3, 4, 5}), {2, 3}, {}, {1, 2, 3, 4, 5, 6, 7});
+  of(in, 6).caught_up = of(in, 7).caught_up = false;
+  silence(in, 5);
+  CHECK(bare(plan(in)) == to({1, 4, 5}));
+}
+
+TEST_CASE("a voter without a directory that stops keeps no seat for the floor") {
+  CHECK(bare(plan(stop_of(group(4, {1, 2, 3}), {2, 3}, {}, {2}))) == to({1, 3, 4}));
+  CHECK(bare(plan(stop_of(group(3, {1, 2, 3}), {2, 3}, {}, {2, 3}))) == to({1}));
 }
 
 TEST_CASE("a pin does not leave a group that depends on a voter that stops") {

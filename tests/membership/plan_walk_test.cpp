@@ -152,8 +152,9 @@ private:
       vacant += in_line(m) ? 0u : 1u;
       evicted += m.status == standing::evicted && !listed(id) ? 1u : 0u;
     }
+    const bool is_even = vacant == 0 && sitting == seats(now_).count && sitting % 2 == 0;
     if (sitting <= now_.rules.max_voters - (now_.rules.max_voters % 2 == 0 ? 1 : 0))
-      REQUIRE(kept == sitting); // a sitting healthy voter is never unseated
+      REQUIRE(kept == (is_even && sitting > 3 ? sitting - 1 : sitting)); // only parity unseats
     std::size_t added = 0;
     for (auto id : next)
       if (!has_vote(now_, id)) {
@@ -288,7 +289,7 @@ private:
 
 } // namespace
 
-TEST_CASE("20,000 random histories settle, stay within T, and unseat no healthy voter") {
+TEST_CASE("20,000 random histories settle, stay within T, and unseat only for parity") {
   std::uint64_t changes = 0;
   const auto from = membership_test::first_seed();
   const auto count = membership_test::cases(20'000);

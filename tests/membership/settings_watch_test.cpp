@@ -30,4 +30,18 @@ TEST_CASE("other settings than the cluster's are named, and the cluster's are us
   CHECK(b.events(2, node_event::kind::settings_differ, errc::settings_differ) == 1);
 }
 
+TEST_CASE("a min_voters that nobody has chosen may differ from the cluster's") {
+  bench b;
+  b.start(bench::founder(1));
+  for (const std::uint64_t id : {2U, 3U}) {
+    auto o = bench::options(id, {1});
+    o.rules.min_voters = 1;
+    o.compares_min_voters = id == 3;
+    b.start(o);
+  }
+  b.run(1s);
+  CHECK(b.events(2, node_event::kind::settings_differ, errc::settings_differ) == 0);
+  CHECK(b.events(3, node_event::kind::settings_differ, errc::settings_differ) == 1);
+}
+
 } // namespace settings_watch_test

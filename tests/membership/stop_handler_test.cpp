@@ -37,6 +37,47 @@ TEST_CASE("only a member that has seen its mark loses it") {
   CHECK_FALSE(b.is_marked(3));
 }
 
+TEST_CASE("stops that take the majority pass their seats 1 s after the newest mark") {
+  durable_drill b{5};
+  b.ask(2, stop_announced{});
+  b.run(500ms);
+  b.ask(3, stop_announced{});
+  b.run(990ms);
+  CHECK(b.voters() == ids({1, 2, 3}));
+  b.run(20ms);
+  CHECK(b.voters() == ids({1, 4, 5}));
+}
+
+TEST_CASE("neither further marks nor a new leader postpone that beyond 2 s after the first mark") {
+  durable_drill b{6};
+  for (const auto id : {1U, 2U, 3U}) {
+    b.ask(id, stop_announced{});
+    b.run(650ms);
+  }
+  CHECK(b.voters() == ids({1, 2, 3}));
+  b.run(60ms);
+  CHECK(b.voters() == ids({4, 5, 6}));
+}
+
+TEST_CASE("a stop of all nodes within a second changes no voter") {
+  durable_drill b{5};
+  for (const auto id : {1U, 2U, 3U, 4U, 5U}) {
+    b.ask(id, stop_announced{});
+    b.run(240ms);
+  }
+  b.run(5s);
+  CHECK(b.voters() == ids({1, 2, 3}));
+}
+
+TEST_CASE("the only voter passes its seat during its drain, also without a directory") {
+  for (const bool durable : {true, false}) {
+    membership_test::service_drill b{2, durable};
+    b.ask(1, stop_announced{});
+    b.run(1'100ms);
+    CHECK(b.voters() == ids({2}));
+  }
+}
+
 TEST_CASE("a stopped member is evicted only after it has lost its seat") {
   durable_drill b{4};
   for (const auto id : {2U, 3U}) {

@@ -146,6 +146,21 @@ TEST_CASE("a wrong key of the file is answered likewise") {
   CHECK(says(refused({"--found", "--config", "/no/such/file"}), "/no/such/file"));
 }
 
+TEST_CASE("min_voters is 1 for a single expected node, unless the options choose it") {
+  const auto node_of = [](std::vector<const char*> argv) { return read(argv).options.node; };
+  const auto alone = node_of({"--expect", "1", "--listen", "127.0.0.1:0", "--seed", "127.0.0.1:1"});
+  CHECK(alone.rules.min_voters == 1);
+  CHECK_FALSE(alone.monitor.compares_min_voters);
+  const auto chosen = node_of(
+      {"--expect", "1", "--listen", "127.0.0.1:0", "--seed", "127.0.0.1:1", "--min-voters", "3"});
+  CHECK(chosen.rules.min_voters == 3);
+  CHECK(chosen.monitor.compares_min_voters);
+  CHECK(node_of({"--found"}).rules.min_voters == 3);
+  CHECK(node_of({"--found", "--min-voters", "2"}).rules.min_voters == 2);
+  CHECK(says(refused({"--found", "--min-voters", "6"}),
+             "--min-voters must be from 1 to 5, but is 6"));
+}
+
 TEST_CASE("each complaint names the option and its value") {
   CHECK(says(refused({}), "set --found"));
   CHECK(says(refused({"--found", "--max-voters", "64"}), "--max-voters must be from 1 to 63, but "

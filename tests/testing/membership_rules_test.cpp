@@ -129,4 +129,14 @@ TEST_CASE("a voter with a rank loses its seat only in one swap that improves the
   CHECK(is_wrong("AAAbc", "AaaBC"));
 }
 
+TEST_CASE("a healthy voter goes for parity only beside no mark, and not below three voters") {
+  auto four = made(5, {1, 2, 3, 4});
+  four.members[4].pinned = true;
+  const auto three = made(5, {1, 2, 3}, {1, 2, 3, 4});
+  CHECK_FALSE(wrong_voter_change(four, three));
+  four.members[4].stopping = true;
+  CHECK(wrong_voter_change(four, three));
+  CHECK(wrong_voter_change(made(2, {1, 2}), made(2, {1}, {1, 2})));
+}
+
 } // namespace membership_rules_test

@@ -135,10 +135,10 @@ TEST_CASE("M8: when all leave at once they only stop, and restart with data and 
 
 TEST_CASE("M10: voters that die one by one do not make a quorum of fewer than the floor") {
   scripted_cluster x{5};
-  for (const auto& [victim, left] : {std::pair{x.e, 4u}, std::pair{x.d, 3u}, std::pair{x.c, 3u}}) {
+  for (const auto victim : {x.e, x.d, x.c}) {
     x.run.crash(victim);
     x.wait([&] { return x.mark(x.a, victim) != standing::present; });
-    x.wait([&] { return x.voters(x.a).size() == left; });
+    x.wait([&] { return x.voters(x.a).size() == 3; });
     x.bump(x.a);
   }
   // Two of three are a quorum. After one more crash, the last of the five must not decide alone.

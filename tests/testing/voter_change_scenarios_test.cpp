@@ -128,7 +128,7 @@ TEST_CASE("M2: new voters count as soon as the log shows them, however late it i
 }
 
 TEST_CASE("M2: a second change of the voters waits until the first one is made") {
-  scripted_cluster x{4};
+  scripted_cluster x{4, {.rules = {.min_voters = 4}}};
   x.e = x.run.enter("e");
   x.wait([&] { return x.is_joint(x.a); });
   const auto first = x.run.look(x.a).newest.index;

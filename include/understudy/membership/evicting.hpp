@@ -6,8 +6,9 @@
 ///
 /// The mark takes the member's rank, so the leader needs proof or a long silence. Any contact
 /// restarts a member's clock (M18). A silent voter keeps its rank until a successor is ready or
-/// there are more voters than seats (M10). A voter that has stopped is left to the plan, and is
-/// evicted only once it has lost its seat.
+/// there are more voters than seats (M10). After `surplus_patience` times the usual silence, it
+/// also goes if the group can shrink. A voter that has stopped is left to the plan, and is evicted
+/// only once it has lost its seat.
 ///
 /// The leader also replaces a voter that runs but does no work. Its state machine has stopped, or
 /// it stores no entries because its disk hangs (D14) or the leader's messages are lost. The
@@ -30,6 +31,7 @@
 #include <understudy/membership/replacement_tracker.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/seats/change_slot.hpp>
+#include <understudy/membership/seats/silences.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -220,7 +222,7 @@ private:
 
   [[nodiscard]] std::optional<ground> why_silent(const member& who,
                                                  const monitor_context& s) const {
-    if (who.id == s.self || silence(who, s) < evict_after(s))
+    if (who.id == s.self || s.now < silent_for(evict_after(s), who, s))
       return std::nullopt;
     const auto text = "was silent for " + in_ms(silence(who, s));
     if (!has_vote(*s.view.newest.content, who.id))
@@ -229,8 +231,25 @@ private:
       return std::nullopt;
     if (is_one_too_many(s))
       return ground{text + ", and there are more voters than seats"};
-    const auto successor = ready_successor(who, s);
-    return successor ? std::optional{inherited(text, successor, s)} : std::nullopt;
+    if (const auto successor = ready_successor(who, s))
+      return inherited(text, successor, s);
+    if (s.now >= dispensable_at(who, s)
+        && detail::sitting(s.roster()).size() > detail::unannounced_floor(s.roster()))
+      return ground{text + ", and the other voters are enough"};
+    return std::nullopt;
+  }
+
+  /// Returns the time at which the silence of `who` reaches `limit`. A new leader continues the
+  /// count of the previous one, but gives each member the time for one contact.
+  [[nodiscard]] instant silent_for(interval limit, const member& who,
+                                   const monitor_context& s) const {
+    const auto one_contact = std::min(limit, options_->presence_every + options_->suspect_after);
+    return std::max(s.signs.silent_since(who.id) + limit, s.signs.last(who.id) + one_contact);
+  }
+
+  /// Returns the time from which a silent voter needs no successor.
+  [[nodiscard]] static instant dispensable_at(const member& who, const monitor_context& s) {
+    return s.signs.unheard_since(who.id) + detail::surplus_patience * evict_after(s);
   }
 
   [[nodiscard]] std::optional<ground> why_unfit(const member& who, const monitor_context& s) const {
@@ -356,15 +375,17 @@ private:
     for (const auto& m : s.view.newest.content->members) {
       if (m.id == s.self || m.status != standing::present || detail::is_in_contact(s.view, m.id))
         continue;
-      const auto wake_after = [&](interval limit) {
-        if (silence(m, s) < limit)
-          s.out.wake(s.signs.silent_since(m.id) + limit);
+      const auto wake_at = [&](instant time) {
+        if (s.now < time)
+          s.out.wake(time);
       };
-      wake_after(evict_after(s));
-      if (has_vote(*s.view.newest.content, m.id))
-        wake_after(evict_after(s) / 2);
+      wake_at(silent_for(evict_after(s), m, s));
+      if (has_vote(*s.view.newest.content, m.id)) {
+        wake_at(s.signs.silent_since(m.id) + evict_after(s) / 2);
+        wake_at(dispensable_at(m, s));
+      }
       if (detail::is_among(replaced_, m.id))
-        wake_after(overdue_at(*options_, s, m) - s.signs.silent_since(m.id));
+        wake_at(overdue_at(*options_, s, m));
     }
   }
 

@@ -77,7 +77,7 @@ public:
     giver_.pump(s, evictor_.substitutes(), evictor_.delegated(s),
                 evictor_.is_busy(s.view) || dropper_.is_busy(s.view) || reinstater_.is_busy(s.view)
                     || stops_.is_busy(s.view) || hands_over,
-                must_stay_, stops_.is_due(s.roster()));
+                must_stay_, stops_.is_due(s));
     hand_back_.pump(s, giver_.last(), must_stay_);
   }
 

@@ -56,7 +56,7 @@ public:
       return;
     const auto limit = how.limit > interval{0} ? how.limit : options_->leave_limit;
     until_ = s.now + limit;
-    offer_until_ = until_ - limit / 4;
+    offer_until_ = until_ - std::min(limit / 4, last_steps);
     leader_known_ = s.now;
     keeps_seat_ = how.steps_aside ? options_->self.durable : how.keep_seat;
     if (how.steps_aside)
@@ -89,7 +89,7 @@ public:
       ;
     if (!is_under_way())
       return;
-    if (is_stranded(s))
+    if (is_stranded(s, silent))
       return end(leave_outcome::kept_seat, "no leader is known: " + undone(s), s, requests);
     if (s.now >= until_)
       return end(leave_outcome::timed_out, undone(s), s, requests);
@@ -106,6 +106,8 @@ public:
 
 private:
   static constexpr int tries_max = 5;
+  /// Time at the end of the limit for handing over and draining, after a stop without a decision.
+  static constexpr interval last_steps = std::chrono::seconds{1};
   /// Least time without a leader after which a durable node stops waiting. The other members have
   /// probably stopped too. The node keeps its place and its data for their return.
   static constexpr interval stranded_after = std::chrono::seconds{1};
@@ -125,8 +127,16 @@ private:
     return 2 * options_->election_timeout + std::chrono::milliseconds{s.roster().rules.lease_ms};
   }
 
-  [[nodiscard]] bool is_stranded(monitor_context& s) const {
-    if (!(options_->self.durable || stop_.wants_mark(s)) || has_leader(s.view))
+  /// Returns true if the node should stop waiting for a leader. Without any directory, it waits as
+  /// long as a member is left to take over the data.
+  [[nodiscard]] bool is_stranded(monitor_context& s, const detail::silences& silent) const {
+    const auto& all = s.roster().members;
+    const bool may_give_up = options_->self.durable
+                             || (stop_.wants_mark(s)
+                                 && (std::ranges::any_of(all, &member::durable)
+                                     || std::ranges::none_of(all, in_line)));
+    if (!may_give_up || has_leader(s.view)
+        || (step_ == leave_step::announce && stop_.is_needed(s, silent)))
       return false;
     const bool needs_leader = !keeps_seat_ || step_ == leave_step::announce;
     const auto limit = needs_leader ? std::max(stranded_after, election_time(s)) : stops_after;

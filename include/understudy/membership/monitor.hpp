@@ -94,6 +94,7 @@ struct membership_status {
   bool trails = false;  ///< the node applies entries more than `lag_max` after the leader
   bool heeds_predecessor = false; ///< a `voting_predecessor` keeps the node unready
   bool announced_stop = false;
+  std::vector<member_id> silent_voters = {}; ///< only while `heeds_predecessor` is true
 };
 
 /// The component that runs all membership tasks of a node.
@@ -216,7 +217,8 @@ public:
   }
 
   void on(member_id from, silence_report& what, instant now, outbox&) {
-    silences_.heard(from, what, view_, now);
+    if (from == leader())
+      silences_.heard(what, now);
   }
 
   void on(member_id from, digest_report& what, instant now, outbox& out) {
@@ -323,7 +325,7 @@ public:
     settled_ = now;
     signs_.refresh(view_, now);
     if (leadership_ && is_member() && std::exchange(inherited_in_, view_.term) != view_.term)
-      silences_.hand_on(*options_, *view_.committed.content, signs_);
+      silences_.hand_on(*view_.committed.content, signs_);
     const auto s = context_at(now, out);
     if (undecided() && !leaver_.has_begun() && founding_.ready(now, out))
       founded_ = founding_.found(random_, out);
@@ -357,7 +359,8 @@ public:
       divergences_.pump(s);
       ends_.pump(s);
       links_.pump(s, presence_pause());
-      predecessor_.pump(*options_, s);
+      if (!predecessor_.is_over())
+        predecessor_.pump(*options_, s, silences_.voters_of(*view_.committed.content));
       lag_.update(view_.leads ? view_.last.index : view_.applied, now);
     } else if (may_ask_seeds()) {
       entering_.remind_through_voters(presence_pause(), now, out);
@@ -375,6 +378,8 @@ public:
     if (settled_ != instant{}) // a monitor that a part has replaced never runs
       result.cut_off = probe_.is_cut_off(settled_);
     result.heeds_predecessor = settled_ != instant{} && !predecessor_.is_over();
+    if (result.heeds_predecessor)
+      result.silent_voters = predecessor_.silent();
     result.announced_stop = leaver_.stop().is_announced();
     result.trails = lag_.trails();
     result.divergences = divergences_.found();

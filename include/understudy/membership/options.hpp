@@ -85,6 +85,9 @@ struct monitor_options {
   interval lag_max = std::chrono::seconds{10};
   /// The call with which the program stops this node, for `safe_to_stop`. A service sets it.
   stop_kind at_stop = stop_kind::leave;
+  /// Internal: false if `rules.min_voters` only follows from other options. The cluster's value may
+  /// then differ without the event `settings_differ`.
+  bool compares_min_voters = true;
 };
 
 /// Maximum number of seeds.

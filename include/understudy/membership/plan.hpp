@@ -9,10 +9,11 @@
 /// returns the largest safe step from the current voters to the intended ones:
 ///
 /// - A seat goes only to a member that holds the data (M4) and replies (M3, M5).
-/// - A healthy voter in line keeps its seat, unless its zone has too many (roster/spread.hpp).
+/// - A healthy voter in line keeps its seat, unless its zone has too many (roster/spread.hpp) or
+///   the group is even (S9).
 /// - The group grows to odd sizes only.
-/// - The group keeps `min_voters` votes if no successor is ready (M10, M11).
-/// - A voter that stops keeps its seat only for that floor, and before silent voters.
+/// - The group keeps `min_voters` votes if no successor is ready (M10). The absent voters with the
+///   best `prospect` keep them.
 ///
 /// One joint change may add and remove several voters.
 
@@ -21,6 +22,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/node_state.hpp>
+#include <understudy/membership/leaving/remainder.hpp>
 #include <understudy/membership/seats/plan_result.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
@@ -48,6 +50,7 @@ struct outlook {
   bool overdue = false;                 ///< leaving for longer than its time limit
   bool held_back = false;               ///< its zone has to wait (roster/zone_failures.hpp)
   stop_kind at_stop = stop_kind::leave; ///< only for forecasts
+  bool lost = false; ///< its process has ended, or its silence is too long for a pause
 };
 
 /// The input of plan().
@@ -58,10 +61,18 @@ struct plan_input {
   bool term_committed = false;        ///< an entry of the leader's own term is committed (M1)
   bool self_unfit = false;            ///< the leader's own state machine has stopped
   std::vector<outlook> outlooks = {}; ///< a missing member counts as out of contact
-  bool decides_stops = false;         ///< a stopping voter has drained its callers, or has ended
+  bool decides_stops = false;         ///< the seats of the stopping voters may pass now
 };
 
 namespace detail {
+
+/// The use of an absent voter for the group, from the best to the worst.
+enum class prospect : std::uint8_t {
+  replies, ///< it is evicted, but may get its rank back
+  pauses,  ///< it is silent, but may still run
+  stops,   ///< it replies until its stop, and may restart
+  none,
+};
 
 /// Computes plan() step by step.
 class planner {
@@ -79,7 +90,8 @@ public:
     seat_claimants();
     keep_for_claimants();
     keep_for_floor();
-    trim_to_limit();
+    trim_to(seats_max(now_));
+    restore_parity();
     restore_spread();
     if (next_.empty())
       return {plan_reason::last_member, {}, "no voter would be left"};
@@ -121,31 +133,17 @@ private:
       next_.push_back(candidates[i]);
   }
 
-  /// Keeps the votes of members that stop or that the cluster itself evicted, if the group would
-  /// otherwise fall below `min_voters`. A member that an operator evicted loses its vote, because
-  /// it may be switched off at any time. A silent voter stays only if the others still have a
-  /// majority. Otherwise no member could ever leave.
+  /// Fills the group with absent voters, until it has `min_voters` votes and a majority replies. In
+  /// a stop the silent voters are absent too, because they could otherwise cost the majority
+  /// together with the voter that stops.
   void keep_for_floor() {
-    auto candidates = vacant_;
-    std::erase_if(candidates, [&](member_id id) {
-      return !(evicted(id) || is_among(stopping_, id)) || find(now_, id)->pinned
-             || is_among(next_, id);
-    });
     if (!stopping_.empty())
-      unseat_silent(candidates);
+      std::erase_if(next_, [&](member_id id) { return is_silent_voter(id); });
     const auto floor = stopping_.empty() ? voter_floor(now_) : floor_in_a_stop();
-    std::ranges::stable_sort(candidates, {}, [&](member_id id) { // a node without a log leaves next
-      return std::pair{!outlook_of(id).in_contact,
-                       is_among(stopping_, id) && !find(now_, id)->durable};
-    });
     const auto without = next_.size();
-    for (auto id : candidates) {
-      if (next_.size() >= floor)
-        break;
-      next_.push_back(id);
-      if (!majority_in_contact(next_) || strands_the_rest())
-        next_.pop_back();
-    }
+    for (const auto id : without_burdens(absent_voters()))
+      if (next_.size() < floor || !has_lasting_majority(next_))
+        next_.push_back(id);
     // Drops an even voter that is out of contact: four voters survive one loss, like three.
     if (next_.size() > without && next_.size() % 2 == 0 && !outlook_of(next_.back()).in_contact
         && stopping_.empty())
@@ -153,42 +151,81 @@ private:
     keeps_floor_ = next_.size() > without;
   }
 
-  /// Moves the silent voters to the front of the `candidates` for the floor. Together with a voter
-  /// that stops, they could otherwise cost the majority.
-  void unseat_silent(std::vector<member_id>& candidates) {
-    auto silent = sitting_;
-    std::erase_if(silent, [&](member_id id) { return outlook_of(id).in_contact; });
-    std::erase_if(next_, [&](member_id id) { return is_among(silent, id); });
-    candidates.insert(candidates.begin(), silent.begin(), silent.end());
+  /// Returns the voters outside `next_` that may keep a seat for the floor, by their prospects. A
+  /// member that an operator evicted is left out, because it may be switched off at any time.
+  [[nodiscard]] std::vector<member_id> absent_voters() const {
+    auto all = now_.voters;
+    std::erase_if(all, [&](member_id id) {
+      return is_among(next_, id) || find(now_, id)->pinned
+             || !(evicted(id) || may_stay(id) || is_silent_voter(id));
+    });
+    std::ranges::stable_sort(all, {}, [&](member_id id) { return prospect_of(id); });
+    return all;
+  }
+
+  [[nodiscard]] prospect prospect_of(member_id id) const {
+    if (outlook_of(id).in_contact)
+      return evicted(id) ? prospect::replies : prospect::stops;
+    return is_silent_voter(id) && !outlook_of(id).lost ? prospect::pauses : prospect::none;
+  }
+
+  [[nodiscard]] bool is_silent_voter(member_id id) const {
+    return is_among(sitting_, id) && !outlook_of(id).in_contact;
   }
 
   /// Returns the number of voters that a stop leaves. If the running members are too few even for
   /// the floor, a smaller group would only have fewer copies of the data.
   [[nodiscard]] std::size_t floor_in_a_stop() const {
-    const auto running = std::ranges::count_if(now_.members, [&](const member& m) {
-      return in_line(m)
-             && (is_among(sitting_, m.id) ? is_among(next_, m.id) : !outlook_of(m.id).passed_over);
-    });
-    const auto floor = std::min(voter_floor(now_), now_.voters.size());
-    return 2 * static_cast<std::size_t>(running) > floor ? floor : now_.voters.size();
+    const auto runs = [&](member_id id) {
+      return is_among(sitting_, id) ? outlook_of(id).in_contact : !outlook_of(id).passed_over;
+    };
+    return remainder_suffices(now_, runs) ? floor_of_stops(now_) : now_.voters.size();
   }
 
-  /// Returns true if an operator takes a voter out of a group that would then depend on voters that
-  /// stop.
-  [[nodiscard]] bool strands_the_rest() const {
+  /// Returns `absent` without the last voters that would leave the group without a majority.
+  /// Otherwise no member could ever leave. No voter goes before one with a worse prospect.
+  [[nodiscard]] std::vector<member_id> without_burdens(std::vector<member_id> absent) const {
+    auto all = next_;
+    all.insert(all.end(), absent.begin(), absent.end());
+    while (!absent.empty() && !helps(absent.back()) && !has_lasting_majority(all)) {
+      absent.pop_back();
+      all.pop_back();
+    }
+    return absent;
+  }
+
+  [[nodiscard]] bool has_lasting_majority(const std::vector<member_id>& voters) const {
+    return 2 * std::ranges::count_if(voters, [&](member_id id) { return helps(id); })
+           > std::ssize(voters);
+  }
+
+  /// Returns true if `id` replies. If an operator takes a voter out, the group must not depend on
+  /// voters that stop either.
+  [[nodiscard]] bool helps(member_id id) const {
     const auto is_taken_out
-        = [&](auto id) { return find(now_, id)->pinned && !is_among(next_, id); };
-    const auto continues
-        = [&](auto id) { return outlook_of(id).in_contact && !is_among(stopping_, id); };
-    return std::ranges::any_of(vacant_, is_taken_out)
-           && 2 * std::ranges::count_if(next_, continues) <= std::ssize(next_);
+        = [&](member_id one) { return find(now_, one)->pinned && !is_among(next_, one); };
+    return outlook_of(id).in_contact
+           && !(is_among(stopping_, id) && std::ranges::any_of(vacant_, is_taken_out));
   }
 
   /// Removes voters above the limit. Also sorts the voters in join order.
-  void trim_to_limit() {
+  void trim_to(std::size_t limit) {
     sort_by_join_order();
-    while (next_.size() > seats_max(now_))
+    while (next_.size() > limit)
       std::erase(next_, most_dispensable(now_, next_, input_.self));
+  }
+
+  /// Makes an even group odd again (S9). A marked member may still return or be replaced, and a
+  /// voter that has failed is better removed than a healthy one. So both postpone this step.
+  void restore_parity() {
+    const auto odd = seats(now_).seats;
+    const auto is_marked
+        = [](const member& m) { return m.status != standing::present || m.stopping; };
+    const auto is_healthy
+        = [&](member_id id) { return outlook_of(id).in_contact && outlook_of(id).caught_up; };
+    if (vacant_.empty() && odd >= unannounced_floor(now_)
+        && std::ranges::none_of(now_.members, is_marked) && std::ranges::all_of(next_, is_healthy))
+      trim_to(odd);
   }
 
   /// Moves one seat to a zone that has too few, if no other change is due or expected. All voters
@@ -243,6 +280,12 @@ private:
 
   [[nodiscard]] bool evicted(member_id id) const {
     return find(now_, id)->status == standing::evicted;
+  }
+
+  /// Returns true if `id` stops, but may keep its seat. Without a log it never returns, so it stays
+  /// only until its successor is ready.
+  [[nodiscard]] bool may_stay(member_id id) const {
+    return is_among(stopping_, id) && (find(now_, id)->durable || !offers_.waiting.empty());
   }
 
   [[nodiscard]] std::size_t contacts(const std::vector<member_id>& half) const {

@@ -6,6 +6,7 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/entering/reminders.hpp>
+#include <understudy/membership/leaving/remainder.hpp>
 #include <understudy/membership/leaving/replaced.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
@@ -91,8 +92,8 @@ public:
   /// Updates the plan and starts the next change of the voters. The core also brings `substitutes`
   /// up to date. While `busy` is true, another change is on its way to the core, and the voters
   /// stay. `delegated` lists the voters that the core will seat without a request. With
-  /// `must_stay`, the core keeps the leadership during its snapshot. With `stop_is_due`, a voter
-  /// waits for the decision on its seat.
+  /// `must_stay`, the core keeps the leadership during its snapshot. With `stop_is_due`, the
+  /// seats of the stopping voters have to pass now.
   void pump(monitor_context s, const std::vector<member_id>& substitutes,
             const std::vector<member_id>& delegated, bool busy, bool must_stay,
             bool stop_is_due = false) {
@@ -108,7 +109,7 @@ public:
     auto input = input_of(s);
     input.decides_stops = decides_stops(s, stop_is_due);
     auto next = plan(input);
-    has_decided_stops_ = input.decides_stops && is_final(next.reason, s);
+    has_decided_stops_ = input.decides_stops && is_final(next.reason, s) && !awaits_majority(s);
     const bool is_delegated = next.reason == plan_reason::change && next.voters == delegated;
     if (next != last_ && !is_delegated)
       s.note(decision::plan, {}, text_of(next, s.roster()), sentence_of(next, s.roster()));
@@ -177,8 +178,8 @@ private:
     }
   }
 
-  /// Returns true once a stopping voter has drained or ended. A new leader first waits for the
-  /// replies of all voters, because the plan unseats those that are silent.
+  /// Returns true once a stop is due, or a stopping voter has ended. A new leader first waits for
+  /// the replies of all voters, because the plan unseats those that are silent.
   [[nodiscard]] bool decides_stops(monitor_context& s, bool stop_is_due) const {
     const auto replies
         = [&](member_id id) { return id == s.self || detail::is_in_contact(s.view, id); };
@@ -198,6 +199,23 @@ private:
         = [&](member_id id) { return has_missed(options_->catch_up_limit, id, s.now); };
     return reason == plan_reason::awaits_claimants ? claimants(s.roster(), passed).empty()
                                                    : is_at_rest(reason);
+  }
+
+  /// Returns true if the stops would cost the majority, but silent members may still save it.
+  [[nodiscard]] bool awaits_majority(const monitor_context& s) const {
+    const auto replies
+        = [&](member_id id) { return id == s.self || detail::is_in_contact(s.view, id); };
+    const auto may_run = [&](member_id id) { return !is_lost(id, s.view, s.signs, s.now); };
+    return !detail::remainder_has_majority(s.roster(), replies)
+           && detail::remainder_suffices(s.roster(), may_run);
+  }
+
+  /// Returns true if a member's process has ended, or its silence is too long for a pause.
+  [[nodiscard]] bool is_lost(member_id id, const core_view& view, const signs_of_life& signs,
+                             instant now) const {
+    return id != options_->self.id && !detail::is_in_contact(view, id)
+           && (signs.has_ended(id)
+               || signs.was_silent(id, now - view.newest.content->rules.evict_after()));
   }
 
   /// Returns the time until which the zone of `who` must not replace a healthy voter.
@@ -329,7 +347,8 @@ private:
                              .in_contact = peer && peer->in_contact,
                              .passed_over = passed_over(m.id, now),
                              .overdue = leaving && is_overdue(*leaving, now),
-                             .held_back = now < held_until(m, view)});
+                             .held_back = now < held_until(m, view),
+                             .lost = peer && is_lost(m.id, view, signs, now)});
     }
     return in;
   }

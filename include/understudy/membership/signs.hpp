@@ -10,16 +10,19 @@
 #include <understudy/core/time.hpp>
 #include <understudy/roster/roster.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
+#include <utility>
 
 namespace understudy {
 
 /// Records the last contact with each member, and the processes that have ended.
 ///
 /// Only the leader records contact. It restarts all clocks in each term, so time without a leader
-/// does not count as silence. Every node records ended processes, because it may lead next.
+/// does not count as silence. Every node records ended processes and the marks of stops, because it
+/// may lead next.
 ///
 /// An end can be a false alarm, for example if a firewall refused a connection. A new connection
 /// disproves it at once. A message disproves it only if it cannot be from before the end.
@@ -75,6 +78,8 @@ public:
 
   /// Updates the records from the view. Call it once per batch of messages, before reading them.
   void refresh(const core_view& view, instant now) {
+    if (view.newest.content && view.newest.content != stops_of_)
+      note_stops(view.newest.content, now);
     if (!view.leads || !view.committed.content)
       return;
     if (shown_ != view.newest.index || committed_ != view.committed.index)
@@ -92,6 +97,9 @@ public:
            && (now - end->second < certain || now - last(who.id) >= certain);
   }
 
+  /// Returns true if the member's process has ended, and nothing has disproved that.
+  [[nodiscard]] bool has_ended(member_id who) const { return gone_.contains(who); }
+
   /// Returns the time of the last contact with a member of the newest roster; only on the leader.
   [[nodiscard]] instant last(member_id who) const {
     const auto found = seen_.find(who);
@@ -103,6 +111,19 @@ public:
   [[nodiscard]] instant silent_since(member_id who) const {
     const auto contact = last(who);
     return contact - seen_.at(who).inherited;
+  }
+
+  /// Returns the time from which no voter has had a message of the member either.
+  [[nodiscard]] instant unheard_since(member_id who) const {
+    const auto found = relayed_.find(who);
+    return std::max(silent_since(who),
+                    found == relayed_.end() ? instant::min() : found->second.last);
+  }
+
+  /// Returns true if the member has been silent from `since` on. Unlike `silent_since`, this
+  /// function may be called before `refresh`.
+  [[nodiscard]] bool was_silent(member_id who, instant since) const {
+    return seen_.contains(who) && silent_since(who) <= since;
   }
 
   /// Returns true if the member had contact at `since` or later. The start of its clock is none.
@@ -134,6 +155,9 @@ public:
     return found == leaving_.end() ? std::nullopt : std::optional{found->second};
   }
 
+  /// Returns the members with the mark of a stop, and the times at which this node first saw it.
+  [[nodiscard]] const std::map<member_id, instant>& stops() const { return stops_; }
+
 private:
   struct sign {
     instant at = {};
@@ -150,6 +174,14 @@ private:
     const auto end = gone_.find(who);
     if (end != gone_.end() && now - end->second >= certain)
       gone_.erase(end);
+  }
+
+  void note_stops(const configuration_ptr& newest, instant now) {
+    stops_of_ = newest;
+    const auto before = std::exchange(stops_, {});
+    for (const auto& m : newest->members)
+      if (m.stopping)
+        stops_[m.id] = before.contains(m.id) ? before.at(m.id) : now;
   }
 
   /// Adapts the records to a changed roster.
@@ -176,6 +208,8 @@ private:
   std::map<member_id, series> relayed_ = {};
   std::map<member_id, instant> leaving_ = {};
   std::map<member_id, instant> gone_ = {}; ///< `meet` drops non-members above `members_limit`
+  configuration_ptr stops_of_ = nullptr;   ///< the configuration whose marks are in `stops_`
+  std::map<member_id, instant> stops_ = {};
 };
 
 } // namespace understudy

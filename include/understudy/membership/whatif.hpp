@@ -83,13 +83,16 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   in.self = next;
 
   forecast result;
-  for (bool at_rest = false; !at_rest;) {
+  for (auto steps_left = content.members.size();; --steps_left) {
     in.newest = std::make_shared<const configuration>(content);
     result.steps.push_back(plan(in));
     const auto& last = result.steps.back();
-    at_rest = last.reason != plan_reason::change || result.steps.size() > content.members.size();
-    if (!at_rest)
-      content = finish_joint(begin_joint(content, last.voters).value());
+    if (last.reason != plan_reason::change || steps_left == 0)
+      break;
+    content = finish_joint(begin_joint(content, last.voters).value());
+    std::erase_if(content.members, [&](const member& m) {
+      return m.status != standing::present && !has_vote(content, m.id);
+    });
   }
   result.voters = content.voters;
   const auto answers = [&](member_id id) {

@@ -27,7 +27,7 @@ namespace detail {
   return std::ranges::find(in, id) != in.end();
 }
 
-/// Returns the voters that are in line. The rule for an odd group never takes their seats.
+/// Returns the voters that are in line.
 [[nodiscard]] inline std::vector<member_id> sitting(const configuration& in) {
   std::vector<member_id> result;
   for (const auto& m : in.members)
@@ -56,11 +56,18 @@ namespace detail {
   return std::min<std::size_t>(in.rules.min_voters, seats_max(in));
 }
 
-/// Returns the number of seats for the members in line. The seats that stopping voters keep for the
-/// floor are open to them too, even if that makes the number even.
+/// Returns the smallest group to which the leader shrinks the voters without an announcement: the
+/// first odd number from three and from the floor on.
+[[nodiscard]] inline std::size_t unannounced_floor(const configuration& in) {
+  return std::max<std::size_t>(3, voter_floor(in) / 2 * 2 + 1);
+}
+
+/// Returns the number of seats for the members in line. The seats that durable stopping voters keep
+/// for the floor are open to them too, even if that makes the number even.
 [[nodiscard]] inline std::size_t seats_in_line(const configuration& in) {
   const auto ranked = seats(in);
-  const auto kept = stopping_voters(in).size();
+  const auto kept = static_cast<std::size_t>(std::ranges::count_if(
+      stopping_voters(in), [&](member_id id) { return find(in, id)->durable; }));
   return kept == 0 ? ranked.seats
                    : std::max(ranked.seats,
                               std::min({ranked.count, sitting(in).size() + kept, voter_floor(in)}));

@@ -13,6 +13,7 @@
 #include <understudy/service/main_thread.hpp>
 #include <understudy/service/restore.hpp>
 #include <understudy/service/service_options.hpp>
+#include <understudy/status/readiness.hpp>
 
 #include <unistd.h>
 
@@ -209,6 +210,7 @@ private:
 
   /// Waits until the node stops or has to stop. The result is empty if the node must restart.
   std::optional<exit_code> go_on_until_told(const any_node& node) {
+    auto advise_at = clock::now() + options_.node.monitor.entering_patience;
     while (!fate_->over && !fate_->evicted) {
       if (is_asked_to_stop())
         return end_in_order(node);
@@ -219,6 +221,10 @@ private:
       const auto now = node.status();
       if (main_.manager.is_there())
         main_.manager.tell_status((std::ostringstream{} << now).str());
+      if (clock::now() >= advise_at && waits_for_peers(now)) {
+        advise_at = clock::time_point::max();
+        advise_on_order(now);
+      }
       if (now.ready && !runner_.is_called())
         start_application(node, now);
       else
@@ -236,6 +242,19 @@ private:
                    : fate_->left  ? "the node left after an admin request"
                                   : "the node has stopped; the log lines above have the reason");
     return fate_->left && !fate_->evicted ? exit_code::left : exit_code::undone;
+  }
+
+  /// Returns true if the node needs other voters or other founders to get its first leader.
+  [[nodiscard]] bool waits_for_peers(const node_status& now) const {
+    return !now.awaited_voters.empty() || (!now.cluster && options_.node.expect > 1);
+  }
+
+  void advise_on_order(const node_status& now) {
+    main_.log.warn("waits_for_peers",
+                   why_not_ready(now)
+                       + ". No node is ready alone, so start the others without waiting for this "
+                         "one. A StatefulSet needs podManagementPolicy: Parallel in place of "
+                         "OrderedReady");
   }
 
   void take_signal(woken_by why) {

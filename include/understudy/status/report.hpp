@@ -74,6 +74,7 @@ inline void report(const monitor& from, status_board& board) {
     notes.cut_off = own.cut_off;
     notes.trails = own.trails;
     notes.heeds_predecessor = own.heeds_predecessor;
+    notes.silent_voters = own.silent_voters;
     notes.announced_stop = own.announced_stop;
   });
 }

@@ -85,7 +85,8 @@ struct status_notes {
   bool disk_full = false;
   bool draining = false;
   std::string application_problem = {};
-  bool announced_stop = false; ///< as in `membership_status`
+  bool announced_stop = false;               ///< as in `membership_status`
+  std::vector<member_id> silent_voters = {}; ///< as in `membership_status`
 };
 
 namespace detail {
@@ -167,7 +168,8 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.update_steps = update_steps(roster);
   add_kinds_steps(notes.measures.usage, s.update_steps);
   s.trails = notes.trails && !core.leads;
-  if (const auto* old = notes.heeds_predecessor ? voting_predecessor(roster, s.id) : nullptr)
+  if (const auto* old
+      = notes.heeds_predecessor ? voting_predecessor(roster, s.id, notes.silent_voters) : nullptr)
     s.predecessor = old->id;
 }
 

@@ -37,6 +37,8 @@ public:
          {"listener", &node.listener, "start pinned, so that this node does not vote"},
          {"rejoin", &node.rejoin, "enter the cluster again after an eviction, unless =false"},
          {"max-voters", &node.rules.max_voters, "maximum number of voters in a new cluster"},
+         {"min-voters", &node.rules.min_voters,
+          "voters that stops keep in a new cluster; 1 with --expect 1"},
          {"data", &node.directory, "existing directory for the data; default: memory", "DIR"},
          {"log-bytes-max", &core.log_bytes_max, "size of the log while snapshots fail"}});
     table.add(
@@ -114,7 +116,7 @@ public:
         });
       };
     check_count("--max-voters", node_.rules.max_voters, voters_limit);
-    node_.rules.min_voters = std::min(node_.rules.min_voters, node_.rules.max_voters);
+    complete_min_voters();
     monitor_options entry;
     entry.self = {.id = {1}, .name = node_.name, .zone = node_.zone};
     entry.found = node_.found;
@@ -162,6 +164,18 @@ private:
       return std::move(*made);
     refuse_if(true, name + ": " + made.error().detail);
     return std::nullopt;
+  }
+
+  /// A cluster that one node founds must be able to shrink to one node again.
+  void complete_min_voters() {
+    auto& rules = node_.rules;
+    if (source_of("min-voters") != source::program)
+      return check_count("--min-voters", rules.min_voters, rules.max_voters);
+    if (rules.min_voters == settings{}.min_voters) {
+      node_.monitor.compares_min_voters = false;
+      rules.min_voters = node_.expect == 1 ? 1 : rules.min_voters;
+    }
+    rules.min_voters = std::min(rules.min_voters, rules.max_voters);
   }
 
   void load_certificates() {

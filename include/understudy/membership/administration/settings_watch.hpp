@@ -27,7 +27,10 @@ public:
     if (seen_ == rules)
       return;
     seen_ = rules;
-    if (auto text = difference(options_->rules, rules); !text.empty())
+    auto own = options_->rules;
+    if (!options_->compares_min_voters)
+      own.min_voters = rules.min_voters;
+    if (auto text = difference(own, rules); !text.empty())
       out.tell(node_event{.what = node_event::kind::settings_differ,
                           .who = options_->self.id,
                           .index = committed.index,

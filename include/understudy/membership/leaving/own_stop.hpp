@@ -10,6 +10,7 @@
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/membership/leaving/remainder.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seats/silences.hpp>
@@ -40,15 +41,26 @@ public:
 
   [[nodiscard]] bool is_announced() const { return announced_.has_value(); }
 
-  /// Returns true if this node has announced its stop, and the roster can and should show that. A
-  /// cluster without directories needs no mark, because all of its members leave.
+  /// Returns true if this node has announced its stop, and the roster can and should show that.
   [[nodiscard]] bool wants_mark(const monitor_context& s) const {
     const auto* own = s.own_entry();
     if (!announced_ || !own || own->status != standing::present)
       return false;
     const auto& in = *s.view.committed.content;
-    return in.protocol_version >= stop_marks_since && in.members.size() > 1
-           && std::ranges::any_of(in.members, &member::durable);
+    return in.protocol_version >= stop_marks_since && in.members.size() > 1;
+  }
+
+  /// Returns true if the members that continue need this node's vote to get a majority of their
+  /// own. A node without a leader then keeps waiting, because they may only pause.
+  [[nodiscard]] bool is_needed(const monitor_context& s, const silences& silent) const {
+    const auto may_run = [&](member_id id) { return id != s.self && !s.signs.has_ended(id); };
+    const auto runs = [&](member_id id) { return may_run(id) && !silent.contains(id); };
+    const auto needs_vote = [&](const configuration& in) {
+      return has_vote(in, s.self) && !remainder_has_majority(in, runs)
+             && are_majority(in, [&](member_id id) { return id == s.self || may_run(id); });
+    };
+    return wants_mark(s) && (needs_vote(s.roster()) || needs_vote(*s.view.committed.content))
+           && remainder_suffices(s.roster(), may_run);
   }
 
   /// Asks for the decision. Returns true once this node has no seat, or has to keep it.

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -44,12 +45,17 @@ namespace detail {
 } // namespace detail
 
 /// Returns a voter whose seat has not passed yet, or null. `self` has taken its place, or is due
-/// for its seat because it has stopped.
-[[nodiscard]] inline const member* voting_predecessor(const configuration& in, member_id self) {
+/// for a seat because that voter has stopped, is evicted, or is among the `silent` ones.
+[[nodiscard]] inline const member* voting_predecessor(const configuration& in, member_id self,
+                                                      const std::vector<member_id>& silent = {}) {
+  const auto is_awaited = [&](const member& m) {
+    if (m.stopping || m.status == standing::evicted)
+      return detail::awaits_seat(in, self);
+    return detail::is_among(silent, m.id) && detail::awaits_seat(after_eviction(in, m.id), self);
+  };
   for (const auto& m : in.members)
-    if (has_vote(in, m.id)
-        && (detail::is_among(replacements_of(in, m), self)
-            || (m.stopping && detail::awaits_seat(in, self))))
+    if (m.id != self && has_vote(in, m.id)
+        && (detail::is_among(replacements_of(in, m), self) || is_awaited(m)))
       return &m;
   return nullptr;
 }
@@ -58,23 +64,38 @@ namespace detail {
 /// running nodes that share a name.
 class predecessor_wait {
 public:
-  /// The committed configuration must list this node.
-  void pump(const monitor_options& o, monitor_context s) {
+  /// The committed configuration must list this node. `silent` lists the silent voters.
+  void pump(const monitor_options& o, monitor_context s, std::vector<member_id> silent = {}) {
     if (is_over_)
       return;
-    const auto* old = voting_predecessor(*s.view.committed.content, s.self);
+    const auto& in = *s.view.committed.content;
+    silent_ = std::move(silent);
+    const auto* old = voting_predecessor(in, s.self, silent_);
     if (since_ == instant{} && s.view.fresh_at != instant{}) // a seat needs the data
       since_ = s.now;
-    const auto limit = old && (old->status == standing::evicted || old->stopping)
-                           ? o.catch_up_limit
-                           : 8 * o.suspect_after;
-    is_over_ = !old || o.returning || (since_ != instant{} && s.now - since_ >= limit);
+    if (old)
+      limit_ = std::max(limit_, time_for(*old, in, o));
+    is_over_ = !old || o.returning || (since_ != instant{} && s.now - since_ >= limit_);
   }
 
   [[nodiscard]] bool is_over() const { return is_over_; }
 
+  /// Returns the silent voters, as of the last step of the wait.
+  [[nodiscard]] const std::vector<member_id>& silent() const { return silent_; }
+
 private:
+  /// Returns the time in which the seat of `old` should pass.
+  [[nodiscard]] interval time_for(const member& old, const configuration& in,
+                                  const monitor_options& o) const {
+    if (old.status == standing::evicted || old.stopping)
+      return o.catch_up_limit;
+    return detail::is_among(silent_, old.id) ? in.rules.evict_after() + o.catch_up_limit
+                                             : 8 * o.suspect_after;
+  }
+
+  std::vector<member_id> silent_ = {};
   instant since_ = {};
+  interval limit_{0};
   bool is_over_ = false;
 };
 

@@ -7,6 +7,7 @@
 /// Members repeat their `stop_report`, so a new leader needs nothing from the previous one.
 
 #include <understudy/core/messages.hpp>
+#include <understudy/membership/leaving/remainder.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seats/change_slot.hpp>
@@ -14,6 +15,7 @@
 #include <understudy/roster/succession.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <memory>
 #include <utility>
@@ -53,12 +55,23 @@ public:
 
   [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
 
-  /// Returns true if a voter waits for the decision on its seat.
-  [[nodiscard]] bool is_due(const configuration& in) const {
-    return std::ranges::any_of(stopping_voters(in), [&](member_id id) {
-      const auto found = reports_.find(id);
-      return found != reports_.end() && found->second.what.step == stop_step::due;
-    });
+  /// Returns true if the seats of the stopping voters have to pass now. A voter has drained its
+  /// callers, or the stops would take the majority with them. That case cannot wait for the drain,
+  /// because a scheduler may kill the nodes at any moment.
+  [[nodiscard]] bool is_due(monitor_context& s) const {
+    auto furthest = stop_step::none;
+    for (const auto id : stopping_voters(s.roster()))
+      if (const auto found = reports_.find(id); found != reports_.end())
+        furthest = std::max(furthest, found->second.what.step);
+    if (furthest != stop_step::announced)
+      return furthest == stop_step::due;
+    const auto replies = [&](member_id id) { return id == s.self || is_in_contact(s.view, id); };
+    if (remainder_has_majority(s.roster(), replies))
+      return false;
+    const auto due_at = gathered_at(s);
+    if (s.now < due_at)
+      s.out.wake(due_at);
+    return s.now >= due_at;
   }
 
   /// Returns the marked members that wait for a reply, each once for a report.
@@ -92,6 +105,23 @@ private:
     stop_report what;
     bool waits; ///< for a `stop_decided`
   };
+
+  /// Time for a further mark. A command that stops all nodes reaches them at different times, and
+  /// no seat should pass between them.
+  static constexpr interval gathering = std::chrono::seconds{1};
+  static constexpr interval gathering_max = std::chrono::seconds{2};
+
+  /// Returns the time at which the leader stops waiting for further marks.
+  [[nodiscard]] static instant gathered_at(const monitor_context& s) {
+    auto first = s.now;
+    instant newest = {};
+    for (const auto& [id, since] : s.signs.stops()) {
+      newest = std::max(newest, since);
+      if (has_vote(s.roster(), id))
+        first = std::min(first, since);
+    }
+    return std::min(newest + gathering, first + gathering_max);
+  }
 
   /// Only a member that has seen its mark can have returned. Other reports may be from before it.
   [[nodiscard]] bool contradicts(const stop_report& what, const member& who) const {

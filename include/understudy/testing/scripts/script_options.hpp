@@ -140,6 +140,14 @@ inline constexpr setup_row setup_rows[]{
     {"durable", [](script_setup& s, std::string_view v) { return set_from(s.options.durable, v); }},
     {"crash_noticed",
      [](script_setup& s, std::string_view v) { return set_from(s.options.crash_noticed, v); }},
+    {"relays", // members probe the leader, and reach it through a voter if necessary
+     [](script_setup& s, std::string_view v) {
+       bool is_on = false;
+       const auto wrong = set_from(is_on, v);
+       s.options.membership.election_timeout
+           = is_on ? s.options.core.election_timeout_max : interval{0};
+       return wrong;
+     }},
     {"catch_up_limit",
      [](script_setup& s, std::string_view v) {
        return set_from(s.options.membership.catch_up_limit, v);

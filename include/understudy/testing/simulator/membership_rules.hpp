@@ -62,6 +62,19 @@ namespace detail {
   return std::min(rules.min_voters, rules.max_voters - (rules.max_voters % 2 == 0 ? 1 : 0));
 }
 
+/// Returns the fewest voters that the leader keeps unless members announce their stop or leave.
+[[nodiscard]] inline std::size_t least_unannounced(const settings& rules) {
+  return std::max<std::size_t>(3, floor_of(rules));
+}
+
+/// Returns true if a voter without a directory has announced a stop. It keeps no seat for the
+/// floor.
+[[nodiscard]] inline bool has_final_stop(const configuration& in) {
+  return std::ranges::any_of(in.members, [&](const member& m) {
+    return m.stopping && !m.durable && contains(in.voters, m.id);
+  });
+}
+
 /// Returns the number of seats: the claims in `order`, rounded down to an odd number, or 0. Up to
 /// the floor, the members in `order` may also take the seats of stopping voters.
 [[nodiscard]] inline std::size_t seat_count(const std::vector<member_id>& order,
@@ -97,6 +110,17 @@ namespace detail {
   const auto has_rank = [order = ranked(from)](member_id id) { return contains(order, id); };
   return gone.size() == 1 && added.size() == 1 && has_rank(gone[0])
          && std::ranges::all_of(voters, has_rank) && is_crowding(from, gone[0], added[0]);
+}
+
+/// Returns true if one voter of an even group goes, while no member has a mark.
+[[nodiscard]] inline bool restores_parity(const configuration& from,
+                                          const std::vector<member_id>& voters) {
+  const auto is_plain
+      = [](const member& m) { return m.status == standing::present && !m.stopping; };
+  const auto votes = [&](member_id id) { return contains(from.voters, id); };
+  return ranked(from) == from.voters && voters.size() + 1 == from.voters.size()
+         && voters.size() % 2 == 1 && voters.size() >= least_unannounced(from.rules)
+         && std::ranges::all_of(from.members, is_plain) && std::ranges::all_of(voters, votes);
 }
 
 } // namespace detail
@@ -158,7 +182,7 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
     return "the voters change without a joint configuration";
   if (to.voters.size() > to.rules.max_voters)
     return "there are more voters than max_voters";
-  if (detail::improves_spread(from, to.voters))
+  if (detail::improves_spread(from, to.voters) || detail::restores_parity(from, to.voters))
     return std::nullopt;
 
   const auto order = detail::ranked(from);
@@ -169,7 +193,7 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
       sitting.push_back(id);
   const auto limit = to.rules.max_voters - (to.rules.max_voters % 2 == 0 ? 1 : 0);
   const auto stops = detail::stops_in(from);
-  if (stops > 0 && sitting.size() + stops == from.voters.size()
+  if (stops > 0 && sitting.size() + stops == from.voters.size() && !detail::has_final_stop(from)
       && to.voters.size() < std::min(from.voters.size(), detail::floor_of(from.rules)))
     return "a stop leaves fewer voters than min_voters";
   if (sitting.size() <= limit && stops == 0) // a stop unseats the silent voters
@@ -194,7 +218,7 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
 }
 
 /// I12: checks the eviction of a running voter. It requires a successor for which `holds_data` is
-/// true, or more voters than seats.
+/// true, more voters than seats, or enough other voters.
 template <class Predicate>
 [[nodiscard]] complaint wrong_eviction(const configuration& in, member_id whom,
                                        Predicate holds_data) {
@@ -202,7 +226,8 @@ template <class Predicate>
   const auto sit
       = std::ranges::count_if(order, [&](member_id id) { return detail::contains(in.voters, id); });
   if (!detail::contains(in.voters, whom)
-      || static_cast<std::size_t>(sit) > detail::seat_count(order, in))
+      || static_cast<std::size_t>(sit) > detail::seat_count(order, in)
+      || static_cast<std::size_t>(sit) > detail::least_unannounced(in.rules))
     return std::nullopt;
   const bool has_successor = std::ranges::any_of(order, [&](member_id id) {
     return id != whom && !detail::contains(in.voters, id) && holds_data(id);

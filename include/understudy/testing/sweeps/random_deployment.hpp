@@ -3,15 +3,15 @@
 
 /// \file
 /// A run in which a `scheduler` replaces, shrinks and restarts a cluster in a random order, with
-/// zones, pins and crashes. It checks the rules L13 to L16.
+/// zones, pins, crashes, pauses and short grace periods. It checks the rules L13 to L16.
 
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/rest.hpp>
 #include <understudy/testing/sweeps/scheduler.hpp>
+#include <understudy/testing/sweeps/strength.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -58,30 +58,54 @@ public:
         has_zones_{random_.chance(0.3)} {}
 
   void execute() {
-    scheduler_.on_ready = [this](const std::string& name) { check_seat_of(name); };
-    add(1);
-    add(random_.between<std::size_t>(0, 6));
-    using step = void (random_deployment::*)();
-    constexpr std::array<step, 8> steps{
-        &random_deployment::new_first,   &random_deployment::old_first,
-        &random_deployment::shrink,      &random_deployment::restart_in_turn,
-        &random_deployment::restart_all, &random_deployment::crash,
-        &random_deployment::crash,       &random_deployment::overlap};
-    for (auto left = random_.between(2, 5); left > 0; --left) {
-      (this->*random_.pick(steps))();
-      check_writes();
-    }
-    come_to_rest();
-    check_data();
+    take_steps({&random_deployment::crash_in_turn, &random_deployment::roll_back,
+                &random_deployment::pause_successors, &random_deployment::pause_successors});
+    end();
+  }
+
+  /// Runs nodes of `release` beside new ones, and replaces them at the end. Until then the
+  /// scheduler is as patient as that release needs it to be.
+  void execute_beside(const earlier_release& release) {
+    scheduler_.mix_in(release);
+    is_patient_ = true;
+    take_steps({&random_deployment::roll_back});
+    scheduler_.end_mixing();
+    for (const auto& name : scheduler_.serving())
+      while (scheduler_.runs_earlier_release(name) && !remove({name}))
+        add(1);
+    end();
   }
 
 private:
   using names = scheduler::names;
+  using step = void (random_deployment::*)();
 
   static constexpr interval drain = std::chrono::seconds{1};
+  /// Time from the signal to the kill, for a scheduler that does not wait for a longer drain.
+  static constexpr interval short_grace = std::chrono::seconds{3};
   /// Time for a stop after its drain. It is far below `catch_up_limit`.
   static constexpr interval stop_limit = std::chrono::seconds{4};
   static constexpr interval ready_limit = std::chrono::seconds{8};
+
+  /// Founds the cluster, and takes random ones of the usual steps and of `steps`.
+  void take_steps(std::vector<step> steps) {
+    scheduler_.on_ready = [this](const std::string& name) { check_seat_of(name); };
+    add(1);
+    add(random_.between<std::size_t>(0, 6));
+    steps.insert(steps.end(), {&random_deployment::new_first, &random_deployment::old_first,
+                               &random_deployment::shrink, &random_deployment::restart_in_turn,
+                               &random_deployment::restart_all, &random_deployment::crash,
+                               &random_deployment::crash, &random_deployment::overlap});
+    for (auto left = random_.between(2, 5); left > 0; --left) {
+      (this->*random_.pick(steps))();
+      check_writes();
+    }
+  }
+
+  void end() {
+    come_to_rest();
+    check_data();
+  }
 
   // -- the steps ----------------------------------------------------------------------------------
 
@@ -130,9 +154,9 @@ private:
     for (const auto& name : all) {
       scheduler_.signal(name, random_.between(interval{0}, drain / 10));
       if (in_turn)
-        await_end({name});
+        await_end({name}, time_for_crashes());
     }
-    await_end(all);
+    await_end(all, time_for_crashes());
     const auto lost = scheduler_.id_of(all.back());
     if (random_.chance(0.5) && can_decide(run_, [&](member_id id) { return id != lost; })) {
       scheduler_.remove_disk(all.back());
@@ -147,44 +171,116 @@ private:
 
   /// Kills a node for good, if the others have a majority.
   void crash() {
-    const auto name = some_nodes().front();
-    const auto id = scheduler_.id_of(name);
-    if (run_.options().durable < 1 || !can_do_without(run_, id))
+    const names one{some_nodes().front()};
+    if (can_lose(one))
+      kill(one);
+  }
+
+  /// Kills nodes one by one, each as soon as the successor of the previous one is ready. A new
+  /// cluster of three unpinned nodes survives that.
+  void crash_in_turn() {
+    if (run_.options().durable < 1 || unpinned(scheduler_.serving()) < 3
+        || unpinned(scheduler_.serving()) < floor_of(committed().rules))
       return;
-    scheduler_.kill(name);
-    scheduler_.remove_disk(name);
-    crashed_.insert(id);
+    come_to_rest();
+    for (const auto& name : some_nodes()) {
+      const auto id = scheduler_.id_of(name);
+      if (!quorum_among(committed(), [&](member_id one) { return one != id && run_.runs(one); }))
+        run_.fail_run("L14",
+                      "all nodes are ready, but the crash of " + name + " ends the majority");
+      kill({name});
+      run_.run_for(2 * run_.options().core.suspect_after); // no scheduler notices a crash sooner
+      add(1, false);
+      if (!scheduler_.await([&] { return !is_changing(); }, ready_limit))
+        run_.fail_run("L14", "a change of the voters does not end");
+    }
+  }
+
+  /// Adds nodes that crash once they are ready, so that they never get a signal.
+  void roll_back() {
+    auto added = add(random_.between<std::size_t>(1, 3));
     run_.run_for(random_.between(interval{0}, drain));
+    while (!added.empty() && !can_lose(added))
+      added.pop_back();
+    kill(added);
+  }
+
+  /// Replaces all nodes at once. Some of the new ones pause while the old ones stop.
+  void pause_successors() {
+    using namespace std::chrono_literals;
+    const auto old = scheduler_.serving();
+    const auto added = add(std::min<std::size_t>(old.size(), 4));
+    if (!can_spare(old))
+      return;
+    scheduler_.expect_outage();
+    const auto delay = random_.between(interval{0}, 2 * drain);
+    const auto length
+        = random_.between(interval{500ms}, std::min<interval>(6s, evict_after() - 2s));
+    for (const auto& name : added)
+      if (random_.chance(0.7))
+        scheduler_.pause(name, delay, length);
+    const auto first = past().configurations().size() - 1;
+    const auto resumed = run_.now() + delay + length;
+    for (const auto& name : old)
+      scheduler_.signal(name, random_.between(interval{0}, drain / 50));
+    await_stop(old, delay + length);
+    run_.run_for(std::max(interval{0}, resumed - run_.now()) + 1ms);
+    check_seats_of(added, first);
+    for (const auto& name : old)
+      scheduler_.remove_disk(name);
+    await_ready(added);
   }
 
   // -- their parts --------------------------------------------------------------------------------
 
-  void add(std::size_t count) {
+  /// Starts new nodes, and returns their names once they are ready.
+  names add(std::size_t count, bool may_pin = true) {
     names all;
     for (; count > 0; --count) {
-      const bool is_pinned = started_ > 0 && random_.chance(0.1);
+      const bool is_pinned = may_pin && started_ > 0 && random_.chance(0.1);
       all.push_back((is_pinned ? "p" : "n") + std::to_string(++started_));
       if (has_zones_)
         run_.zones[all.back()] = "z" + std::to_string(random_.below(3));
       scheduler_.start(all.back());
     }
     await_ready(all);
+    return all;
+  }
+
+  void kill(const names& all) {
+    for (const auto& name : all) {
+      scheduler_.kill(name);
+      scheduler_.remove_disk(name);
+      crashed_.insert(scheduler_.id_of(name));
+    }
+    run_.run_for(random_.between(interval{0}, drain));
+  }
+
+  [[nodiscard]] bool can_lose(const names& all) {
+    const auto remains = [&](member_id id) {
+      const auto has_id = [&](const auto& name) { return scheduler_.id_of(name) == id; };
+      return run_.runs(id) && std::ranges::none_of(all, has_id);
+    };
+    return run_.options().durable == 1 && can_decide(run_, remains);
   }
 
   /// Stops these nodes for good, if enough others continue. Returns true in that case.
   bool remove(const names& all) {
     if (!can_spare(all))
       return false;
-    stop(all);
+    stop(all, !is_patient_ && random_.chance(0.4));
     for (const auto& name : all)
       scheduler_.remove_disk(name);
     return true;
   }
 
-  void stop(const names& all) {
+  void stop(const names& all, bool kills = false) {
     const auto spread = random_.chance(0.7) ? drain / 50 : drain;
     for (const auto& name : all)
-      scheduler_.signal(name, random_.between(interval{0}, spread));
+      if (const auto delay = random_.between(interval{0}, spread); kills)
+        scheduler_.signal_and_kill(name, delay, short_grace);
+      else
+        scheduler_.signal(name, delay);
     await_stop(all);
   }
 
@@ -225,35 +321,55 @@ private:
   /// smaller group needs only its own majority.
   [[nodiscard]] bool can_spare(const names& old) {
     const auto all = scheduler_.serving();
-    const auto unpinned = [](const names& some) {
-      return static_cast<std::size_t>(
-          std::ranges::count_if(some, [](const auto& name) { return name.starts_with('n'); }));
-    };
     const auto& in = committed();
     const auto voters
         = std::max({in.voters.size(), in.outgoing.size(), seat_count(ranked(in), in)});
     return 2 * (unpinned(all) - unpinned(old)) > std::min(floor_of(in.rules), voters);
   }
 
+  [[nodiscard]] static std::size_t unpinned(const names& some) {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(some, [](const auto& name) { return name.starts_with('n'); }));
+  }
+
+  /// Returns the time for which nodes may wait for a crashed member, because it might only pause.
+  [[nodiscard]] interval time_for_crashes() const {
+    const auto is_listed = [&](member_id id) { return look_up(committed(), id) != nullptr; };
+    return std::ranges::any_of(crashed_, is_listed) ? evict_after() : interval{0};
+  }
+
   // -- the rules ----------------------------------------------------------------------------------
 
   void await_ready(const names& all) {
-    if (!scheduler_.await_ready(all, ready_limit))
+    if (!scheduler_.await_ready(all, ready_limit + time_for_crashes()))
       run_.fail_run("L14", "a node that was started is not ready in time");
   }
 
-  void await_end(const names& all) {
-    if (!scheduler_.await_end(all, drain + stop_limit))
+  void await_end(const names& all, interval excused) {
+    if (!scheduler_.await_end(all, drain + stop_limit + excused))
       run_.fail_run("L13", "a node does not stop in time");
   }
 
   /// L13: a clean stop keeps the majority.
-  void await_stop(const names& all) {
-    await_end(all);
+  void await_stop(const names& all, interval excused = {}) {
+    await_end(all, excused);
     for (const auto& name : all)
       stopped_.insert(scheduler_.id_of(name));
     if (!quorum_among(committed(), [&](member_id id) { return run_.runs(id); }))
       run_.fail_run("L13", "the stop of " + all.front() + " leaves no majority");
+  }
+
+  /// L13: from the configuration number `first` on, none of these running nodes has lost its seat
+  /// while a stopping voter kept its own.
+  void check_seats_of(const names& running, std::size_t first) {
+    const auto& all = past().configurations();
+    for (auto i = first + 1; i < all.size(); ++i) {
+      const auto& in = *all[i].content;
+      for (const auto& name : running)
+        if (const auto id = scheduler_.id_of(name);
+            stops_in(in) > 0 && contains(in.outgoing, id) && !contains(in.voters, id))
+          run_.fail_run("L13", name + " runs, but loses its seat beside a voter that stops");
+    }
   }
 
   void check_writes() {
@@ -265,7 +381,7 @@ private:
   void check_seat_of(const std::string& name) {
     const auto& in = committed();
     const auto id = scheduler_.id_of(name);
-    if (name.starts_with('p') || run_.life_of(id).starts > 1
+    if (name.starts_with('p') || !were_ready_.insert(id).second
         || (contains(in.voters, id) && !in.joint()) || contains(in.outgoing, id))
       return;
     for (const auto old : stopped_)
@@ -273,37 +389,30 @@ private:
         run_.fail_run("L14", name + " is ready, but " + run_.name_of(old) + " still has its seat");
   }
 
-  /// L15: stopped members go, although the leader keeps changing.
+  /// L15: ended members go, although the leader keeps changing. A zone that has failed repeatedly
+  /// may wait for its seat.
   void come_to_rest() {
     constexpr interval term = std::chrono::seconds{2};
-    for (auto left = 2 * committed().rules.evict_after() / term + 2;
-         !scheduler_.await([&] { return leftovers().empty(); }, term); --left) {
-      if (left == 0)
+    for (auto left = (2 * evict_after() + 2 * time_for_crashes()) / term + 2;
+         !scheduler_.await([&] { return leftovers().empty(); }, term);) {
+      const auto leader = run_.leader();
+      const auto plan = leader ? run_.part<monitor>(leader).status().plan : std::nullopt;
+      if (plan && plan->reason == plan_reason::awaits_zone)
+        continue;
+      if (left-- == 0)
         run_.fail_run("L15", leftovers());
-      if (const auto leader = run_.leader())
+      if (leader)
         run_.give_order(leader, transfer_leadership{});
     }
   }
 
-  /// Describes what makes the cluster worse than a new one of its size; empty if nothing does.
+  /// Describes what makes the cluster worse than a new one of its nodes; empty if nothing does.
   [[nodiscard]] std::string leftovers() {
     const auto& in = committed();
-    auto line = ranked(in);
-    std::erase_if(line, [&](member_id id) { return !run_.runs(id); });
-    std::size_t running = 0;
-    for (const auto& m : in.members) {
-      const bool votes = contains(in.voters, m.id);
-      running += votes && run_.runs(m.id) ? 1 : 0;
-      if (!votes && !run_.runs(m.id))
+    for (const auto& m : in.members)
+      if (!contains(in.voters, m.id) && !run_.runs(m.id))
         return run_.name_of(m.id) + " has ended, but is still a member";
-    }
-    const auto is_crashed = [&](member_id id) { return crashed_.contains(id); };
-    if (line.size() < floor_of(in.rules) || std::ranges::any_of(in.voters, is_crashed))
-      return {};
-    const auto spare = (std::min<std::size_t>(line.size(), in.rules.max_voters) - 1) / 2;
-    if (in.joint() || running < in.voters.size() || (running - 1) / 2 < spare)
-      return "the cluster survives fewer crashes than a new one";
-    return {};
+    return weakness_of(in, [&](member_id id) { return run_.runs(id); });
   }
 
   void check_data() {
@@ -325,6 +434,12 @@ private:
                                   [&](member_id id) { return contains(in.voters, id); });
   }
 
+  [[nodiscard]] bool is_changing() const {
+    return committed().joint() || !past().pending_configurations().empty();
+  }
+
+  [[nodiscard]] interval evict_after() const { return run_.options().rules.evict_after(); }
+
   [[nodiscard]] const history& past() const {
     return run_.rules().past(run_.rules().clusters().front());
   }
@@ -336,7 +451,9 @@ private:
   typed_cluster<tally> run_;
   scheduler scheduler_;
   bool has_zones_;
+  bool is_patient_ = false; ///< the scheduler never kills a node that stops
   std::size_t started_ = 0;
+  std::set<member_id> were_ready_;
   std::set<member_id> stopped_; ///< by a signal, and not restarted
   std::set<member_id> crashed_; ///< their disks are lost
 };

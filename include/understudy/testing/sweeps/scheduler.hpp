@@ -9,6 +9,7 @@
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/earlier_release.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -42,6 +43,27 @@ public:
   /// Called when a node that was started is ready.
   std::function<void(const std::string&)> on_ready = {};
 
+  /// Makes half of the processes that start from now on run `release`, and also the founder.
+  void mix_in(const earlier_release& release) {
+    release_ = release;
+    mixes_ = true;
+    run_.protocol = [this](const member&) {
+      starts_earlier_ = mixes_ && (nodes_.empty() || random_.chance(0.5));
+      return starts_earlier_ ? release_.protocol : protocol_newest;
+    };
+    run_.adapt = [this](simulation_options& o) {
+      if (starts_earlier_)
+        o.parts.push_back(release_.monitor);
+    };
+  }
+
+  /// Makes all later processes run this release.
+  void end_mixing() { mixes_ = false; }
+
+  [[nodiscard]] bool runs_earlier_release(const std::string& name) const {
+    return nodes_.at(name).is_earlier;
+  }
+
   /// Starts a new node, or restarts a stopped one. The first node founds the cluster.
   void start(const std::string& name) {
     const auto known = nodes_.find(name);
@@ -56,6 +78,21 @@ public:
     const auto id = id_of(name);
     run_.schedule(delay, [this, id] { run_.announce_stop(id); });
     run_.schedule(delay + drain_, [this, id] { run_.step_aside(id); });
+  }
+
+  /// Sends the signal after `delay`, and kills the node during its drain, `grace` later.
+  void signal_and_kill(const std::string& name, interval delay, interval grace) {
+    serving_.erase(name);
+    const auto id = id_of(name);
+    run_.schedule(delay, [this, id] { run_.announce_stop(id); });
+    run_.schedule(delay + grace, [this, id] { run_.crash(id); });
+  }
+
+  /// Pauses a node after `delay`, for `length`.
+  void pause(const std::string& name, interval delay, interval length) {
+    const auto id = id_of(name);
+    run_.schedule(delay, [this, id] { run_.pause(id); });
+    run_.schedule(delay + length, [this, id] { run_.resume(id); });
   }
 
   void kill(const std::string& name) {
@@ -114,23 +151,26 @@ private:
   struct node {
     member_id id;
     instant begun; ///< on its own clock
+    bool is_earlier;
   };
 
   void started(const std::string& name, member_id id) {
     serving_.erase(name);
-    nodes_.insert_or_assign(name, node{id, run_.clock_of(id)});
+    nodes_.insert_or_assign(name, node{id, run_.clock_of(id), starts_earlier_});
   }
 
   /// Builds the status that `/readyz` reads.
   [[nodiscard]] bool is_ready(const std::string& name) {
-    const auto [id, begun] = nodes_.at(name);
-    const auto& seats = run_.part<monitor>(id);
-    status_board board{id, begun};
+    const auto& own = nodes_.at(name);
+    const auto& seats = run_.part<monitor>(own.id);
+    status_board board{own.id, own.begun};
     report(seats, board);
-    report(run_.part<replica>(id), board);
+    report(run_.part<replica>(own.id), board);
     board.update([&](status_notes& notes) {
       notes.core = seats.view();
       notes.obstacle = seats.status().obstacle;
+      if (own.is_earlier)
+        release_.report(own.id, notes);
     });
     return board.read().ready;
   }
@@ -162,6 +202,9 @@ private:
   std::uint64_t outages_ = 0;
   std::string failed_write_;
   bool writes_ = true;
+  earlier_release release_;
+  bool mixes_ = false;
+  bool starts_earlier_ = false; ///< the newest process runs `release_`
 };
 
 } // namespace understudy::testing::detail
