@@ -151,12 +151,13 @@ private:
     auto all = scheduler_.serving();
     scheduler_.expect_outage();
     const bool in_turn = random_.chance(0.5);
+    const auto excused = lists_crashed() ? run_.options().membership.leave_limit : interval{0};
     for (const auto& name : all) {
       scheduler_.signal(name, random_.between(interval{0}, drain / 10));
       if (in_turn)
-        await_end({name}, time_for_crashes());
+        await_end({name}, excused);
     }
-    await_end(all, time_for_crashes());
+    await_end(all, excused);
     const auto lost = scheduler_.id_of(all.back());
     if (random_.chance(0.5) && can_decide(run_, [&](member_id id) { return id != lost; })) {
       scheduler_.remove_disk(all.back());
@@ -189,7 +190,7 @@ private:
         run_.fail_run("L14",
                       "all nodes are ready, but the crash of " + name + " ends the majority");
       kill({name});
-      run_.run_for(2 * run_.options().core.suspect_after); // no scheduler notices a crash sooner
+      await_notice();
       add(1, false);
       if (!scheduler_.await([&] { return !is_changing(); }, ready_limit))
         run_.fail_run("L14", "a change of the voters does not end");
@@ -282,7 +283,12 @@ private:
       else
         scheduler_.signal(name, delay);
     await_stop(all);
+    if (kills && run_.options().crash_noticed < 1)
+      await_notice();
   }
+
+  /// Waits until the leader can know of a crash. No scheduler notices a vanished host sooner.
+  void await_notice() { run_.run_for(2 * run_.options().core.suspect_after); }
 
   /// L16: a node that returns in time is the same member, and displaces no voter.
   void restart(const std::string& name) {
@@ -332,10 +338,14 @@ private:
         std::ranges::count_if(some, [](const auto& name) { return name.starts_with('n'); }));
   }
 
-  /// Returns the time for which nodes may wait for a crashed member, because it might only pause.
+  /// Returns true if a member has crashed. Other nodes may wait for it, because it might only
+  /// pause.
+  [[nodiscard]] bool lists_crashed() const {
+    return std::ranges::any_of(crashed_, [&](member_id id) { return look_up(committed(), id); });
+  }
+
   [[nodiscard]] interval time_for_crashes() const {
-    const auto is_listed = [&](member_id id) { return look_up(committed(), id) != nullptr; };
-    return std::ranges::any_of(crashed_, is_listed) ? evict_after() : interval{0};
+    return lists_crashed() ? evict_after() : interval{0};
   }
 
   // -- the rules ----------------------------------------------------------------------------------
