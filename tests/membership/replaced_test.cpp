@@ -16,9 +16,10 @@ using membership_test::ids;
 
 namespace {
 
-/// Adds node 4. The bench would show it the roster at once, but a real node has to pull it.
+/// Adds node 4. The bench would show it the roster at once, but a real node has to pull it. The
+/// bench would also make each report look outdated.
 void enter_and_pull(durable_drill& b, std::uint64_t seed) {
-  b.blind = {{4}};
+  b.blind = b.unled = {{4}};
   b.add(4, seed);
   b.run(1ms);
   b.blind = {};
