@@ -118,8 +118,9 @@ public:
     }
   }
 
-  void add(std::uint64_t id, std::uint64_t seed = 1) {
+  void add(std::uint64_t id, std::uint64_t seed = 1, std::uint32_t max_voters = 3) {
     auto o = named(id, std::string(1, static_cast<char>('a' + id - 1)));
+    o.rules.max_voters = max_voters;
     o.contacts = id == 1 ? ids({}) : ids({seed});
     o.self.durable = durable_;
     o.self.protocol_version = protocol_;

@@ -64,6 +64,7 @@ TEST_CASE("a newcomer also waits for a leader that has just vanished") {
   durable_drill b{3};
   b.stop(1);
   b.lead(2);
+  b.run(10ms);
   enter_and_pull(b, 2);
   b.run(5s);
   CHECK(b.node(4).it->status().heeds_predecessor);

@@ -48,6 +48,22 @@ TEST_CASE("stops that take the majority pass their seats 1 s after the newest ma
   CHECK(b.voters() == ids({1, 4, 5}));
 }
 
+TEST_CASE("a crashed voter loses its seat early if the majority of a stop needs it") {
+  durable_drill b{0};
+  for (std::uint64_t id = 1; id <= 7; ++id) {
+    b.add(id, 1, 5);
+    b.run(1s);
+  }
+  b.crash(4);
+  b.crash(5);
+  for (const auto id : {1U, 2U, 3U})
+    b.ask(id, stop_announced{});
+  b.run(3s);
+  CHECK(b.voters().size() == 3);
+  CHECK(detail::is_among(b.voters(), member_id{6}));
+  CHECK(detail::is_among(b.voters(), member_id{7}));
+}
+
 TEST_CASE("neither further marks nor a new leader postpone that beyond 2 s after the first mark") {
   durable_drill b{6};
   for (const auto id : {1U, 2U, 3U}) {

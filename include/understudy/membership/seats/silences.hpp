@@ -84,11 +84,15 @@ private:
              || (has_newcomer && m.id != s.self && has_vote(in, m.id)
                  && !s.signs.had_contact(m.id, instant{}));
     };
+    const auto is_relayed = [&](const member& m) { // since its last direct contact
+      return s.signs.was_relayed(m.id,
+                                 std::max(s.now - in.rules.evict_after(), s.signs.last(m.id)));
+    };
     const bool had_news = !std::exchange(known_, {}).members.empty();
     known_at_ = s.now;
     term_ = s.view.term;
     for (const auto& m : in.members)
-      if (is_missed(m) && !s.signs.was_relayed(m.id, s.now - in.rules.evict_after()))
+      if (is_missed(m) && !is_relayed(m))
         known_.members.push_back({m.id, s.now - s.signs.unheard_since(m.id)});
     if (!had_news && known_.members.empty())
       return;

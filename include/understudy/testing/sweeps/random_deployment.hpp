@@ -394,6 +394,10 @@ private:
     if (name.starts_with('p') || !were_ready_.insert(id).second
         || (contains(in.voters, id) && !in.joint()) || contains(in.outgoing, id))
       return;
+    const auto& group = in.joint() ? in.outgoing : in.voters;
+    const auto stops = [&](member_id one) { return look_up(in, one)->stopping; };
+    if (group.size() % 2 == 0 && group.size() > 3 && std::ranges::count_if(group, stops) == 1)
+      return; // an even group loses that seat, so the newcomer stays a listener
     for (const auto old : stopped_)
       if (votes_in(in, old) && look_up(in, old)->stopping)
         run_.fail_run("L14", name + " is ready, but " + run_.name_of(old) + " still has its seat");
