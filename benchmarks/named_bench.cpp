@@ -66,7 +66,7 @@ struct tally {
 };
 
 struct numbers : understudy::as_member<1, counters<>, 2> {};
-struct entities : understudy::as_member<2, mailboxes, 3> {};
+struct entities : understudy::as_member<2, mailboxes, 4> {};
 struct service : understudy::combined<service, numbers, entities> {};
 
 } // namespace named_bench

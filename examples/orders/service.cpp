@@ -23,7 +23,7 @@ std::optional<bool> post_charge(const std::string& url, const order& of) {
   httplib::Client bank{url};
   bank.set_connection_timeout(3s);
   const httplib::Params form{{"card", of.card}, {"cents", std::to_string(of.goods.count * 250LL)}};
-  const auto got = bank.Post("/charges", {{"Idempotency-Key", std::to_string(of.payment)}}, form);
+  const auto got = bank.Post("/charges", {{"Idempotency-Key", of.payment_key()}}, form);
   if (!got || (got->status != 200 && got->status != 402))
     return std::nullopt;
   return got->status == 200;

@@ -22,6 +22,7 @@ enum class phase : std::uint8_t { unknown, reserved, paying, paid, canceled, in_
 
 struct order {
   static constexpr std::string_view kind_name = "order";
+  static constexpr std::uint32_t machine_version = 2;
 
   struct open {
     std::string article = {};
@@ -48,8 +49,16 @@ struct order {
   open goods = {};
   phase status = phase::unknown;
   std::string card = {};
-  std::uint64_t payment = 0; ///< the bank charges once for this key
-  template <class Archive> void serialize(Archive& to) { to(goods, status, card, payment); }
+  std::uint64_t payment = 0; ///< the key of a payment that has begun in version 1
+  std::string key = {};
+  template <class Archive> void serialize(Archive& to) {
+    to(goods, status, card, payment, understudy::added_in<2>(key));
+  }
+
+  /// The bank charges once for this key.
+  [[nodiscard]] std::string payment_key() const {
+    return key.empty() ? std::to_string(payment) : key;
+  }
 };
 
 using counters = structures::counters<>;
@@ -60,6 +69,8 @@ struct actors : understudy::as_member<4, structures::mailboxes, 3> {};
 
 struct shop : understudy::combined<shop, stock, placed, mails, actors> {
   static constexpr std::string_view service_name = "orders";
+  static constexpr std::uint32_t machine_version = 2;
+  using versions = understudy::version_table<understudy::raises_member<2, actors, 4>>;
 
   struct place {
     using reply = bool; ///< false: the id was used before, and nothing has changed
@@ -117,7 +128,10 @@ inline structures::hosted_kind order_kind(const bank_call& charge) {
     const auto on_pay = [=](const order::pay& what) {
       if (me.state().status == phase::reserved) {
         me.state().card = what.card;
-        me.state().payment = me.message_id().value;
+        if (me.version() >= 2)
+          me.state().key = me.message_key();
+        else // the hosts of version 1 cannot read the added field
+          me.state().payment = me.message_id().value;
         enter(me, phase::paying);
       }
       me.send(me.name(), order::collect{});

@@ -28,7 +28,7 @@ template <class T> T must(const understudy::expected<T>& result) {
 }
 
 struct mock_bank {
-  std::set<std::uint64_t> charges; ///< by their keys
+  std::set<std::string> charges; ///< by their keys
   int declined = 0;
   bool loses_replies = false;
 
@@ -37,7 +37,7 @@ struct mock_bank {
       ++declined;
       return false;
     }
-    charges.insert(of.payment);
+    charges.insert(of.payment_key());
     return loses_replies ? std::nullopt : std::optional{true};
   }
 };

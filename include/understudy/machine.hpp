@@ -56,6 +56,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/machine_time.hpp>
 #include <understudy/core/machine_version.hpp>
+#include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/service_name.hpp>
 #include <understudy/core/type_list.hpp>
@@ -282,14 +283,16 @@ concept query_of
 
 // -- encoding ------------------------------------------------------------------------------------
 
-/// Encodes a command for the log, as its position in the list and its bytes.
+/// Encodes a command for the log, as its position in the list and its bytes. Equal commands get
+/// equal bytes, because a session compares them in a retry.
 template <state_machine M, command_of<M> C>
 [[nodiscard]] bytes encode_command(const C& what, bytes_pool* pool = nullptr) {
   constexpr std::size_t tag = detail::commands_traits<M>::template position<C>;
   if constexpr (combined_machine<M>)
     return detail::combination<M>::encode(what);
   else
-    return wire::encode_request(tag, what, detail::newest_fields<M>, pool);
+    return wire::encode_request(tag, what, detail::newest_fields<M>, pool,
+                                wire::item_order::sorted);
 }
 
 /// Encodes a query, as its position in the list and its bytes.
@@ -298,7 +301,8 @@ template <state_machine M, query_of<M> Q> [[nodiscard]] bytes encode_query(const
   if constexpr (combined_machine<M>)
     return detail::combination<M>::encode(what);
   else
-    return wire::encode_request(tag, what, detail::newest_fields<M>);
+    return wire::encode_request(tag, what, detail::newest_fields<M>, nullptr,
+                                wire::item_order::sorted);
 }
 
 /// Decodes a reply. All commands and queries with this type of reply share the function.
@@ -442,10 +446,11 @@ template <class M> [[nodiscard]] std::string name_in_list(const bytes& encoded) 
 
 template <class M>
 [[nodiscard]] expected<bytes> answer_in_list(const M& machine, const bytes& encoded,
-                                             const read_at& at, std::uint32_t version) {
+                                             const read_at& at, std::uint32_t version,
+                                             wire::item_order order = {}) {
   const auto answer = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode_layered(ask_of(machine, what, at), {version, newest_fields<M>});
+      return wire::encode_layered(ask_of(machine, what, at), {version, newest_fields<M>, order});
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }
@@ -506,7 +511,7 @@ template <single_machine M>
       return wire::detail::encode_result(detail::apply_to(machine, what, at),
                                          {version, detail::newest_fields<M>}, pool);
     } catch (const refusal& refused) {
-      return fail(errc::rejected, refused.what());
+      return detail::error_of(refused);
     }
   };
   const typename M::commands list{};

@@ -7,6 +7,7 @@
 /// A compiler alone lists every requirement that the type does not meet. Here the first one fails a
 /// `static_assert`, in a function with the command or query in its name.
 
+#include <understudy/core/state_answerer.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/versioned.hpp>
@@ -142,15 +143,17 @@ constexpr bool explain_kind_queries([[maybe_unused]] queries<Qs...> all) {
   return !reads_time && explain_queries<K>(all);
 }
 
-/// The `state_answerer` of the kind `K`. Exceptions of the query propagate.
+/// The `state_answerer` of the kind `K`. Exceptions of the kind's code propagate. Equal replies get
+/// equal bytes, because callers compare their tags.
 template <class K>
-[[nodiscard]] expected<bytes> answer_from_state([[maybe_unused]] const bytes* stored,
-                                                [[maybe_unused]] const bytes& asked) {
+[[nodiscard]] expected<opened_state> open_state([[maybe_unused]] const bytes* stored) {
   if constexpr (explain_kind_queries<K>(typename queries_of<K>::type{})) {
-    const expected<K> state = stored ? wire::decode_layered<K>(stored->view(), "state") : K{};
+    expected<K> state = stored ? wire::decode_layered<K>(stored->view(), "state") : K{};
     if (!state)
       return tl::unexpected{state.error()};
-    return answer_in_list(*state, asked, {}, version_of<K>);
+    return [own = std::make_shared<const K>(std::move(*state))](const bytes& asked) {
+      return answer_in_list(*own, asked, {}, version_of<K>, wire::item_order::sorted);
+    };
   } else {
     return {};
   }

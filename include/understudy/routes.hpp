@@ -23,6 +23,7 @@
 #include <understudy/admin/process_metrics.hpp>
 #include <understudy/admin/status_json.hpp>
 #include <understudy/http/call_parameters.hpp>
+#include <understudy/http/entity_tags.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_limits.hpp>

@@ -40,5 +40,6 @@ understudy_stage(headers compatibility.job_service_header_only)
 # The usual times above a minute, in seconds on an idle host with two slow processors.
 understudy_usual_time(150
   docs.commands docs.tutorial example.cluster_demo.paused example.node.quiet_watcher
-  example.node.scale install.* processes.identity testing.seeds ui.browser)
+  example.node.scale install.* processes.identity processes.ways_to_wait testing.seeds
+  ui.browser)
 understudy_usual_time(300 install.consume_fetched model sweep)

@@ -14,4 +14,4 @@ struct cart {
   bool query(is_old, understudy::read_at at) const { return at.index.value > 100; }
 };
 
-const auto answer = understudy::detail::answer_from_state<cart>;
+const auto answer = understudy::detail::open_state<cart>;

@@ -24,12 +24,12 @@ struct invoice {
   };
   using messages = understudy::commands<pay>;
   bool is_paid = false;
-  std::uint64_t in_doubt = 0;
+  std::string in_doubt;
   template <class Archive> void serialize(Archive& archive) { archive(is_paid, in_doubt); }
 };
 
 struct charge {
-  std::uint64_t key = 0;
+  std::string key;
   int cents = 0;
 };
 
@@ -43,18 +43,18 @@ class bank_client {
 public:
   virtual ~bank_client() = default;
   /// Returns none if the bank has not replied.
-  virtual std::optional<bool> charge(std::uint64_t key, int cents, std::stop_token stop) = 0;
+  virtual std::optional<bool> charge(std::string key, int cents, std::stop_token stop) = 0;
 };
 
 structures::hosted_kind invoices(const std::shared_ptr<bank_client>& bank) {
   const auto serve = [bank](caf::event_based_actor*, const structures::named<invoice>& me) {
     const auto on_pay = structures::blocking([=](const invoice::pay& what) -> caf::result<bool> {
-      const auto charged = bank->charge(me.message_id().value, what.cents, me.stop_token());
+      const auto charged = bank->charge(me.message_key(), what.cents, me.stop_token());
       if (charged)
         return me.state().is_paid = *charged;
       if (me.age() < 1min)
         return me.retry_later(5s);
-      me.state().in_doubt = me.message_id().value; // the bank may have charged the card
+      me.state().in_doubt = me.message_key(); // the bank may have charged the card
       return false;
     });
     return me.behavior(on_pay);
@@ -65,7 +65,7 @@ structures::hosted_kind invoices(const std::shared_ptr<bank_client>& bank) {
 caf::result<bool> pay(caf::event_based_actor* self, const structures::named<invoice>& me,
                       const caf::actor& bank, const invoice::pay& what) {
   auto paid = self->make_response_promise<bool>();
-  self->request(bank, 10s, charge{.key = me.message_id().value, .cents = what.cents})
+  self->request(bank, 10s, charge{.key = me.message_key(), .cents = what.cents})
       .then([=](bool done) mutable { paid.deliver(me.state().is_paid = done); },
             [=](const caf::error&) mutable { paid.deliver(me.retry_later(5s)); });
   return paid;

@@ -26,7 +26,7 @@ using Key = std::string;
 using Payload = std::string;
 
 struct Tag : understudy::as_member<1, structures::locks<Key>, 2> {};
-struct boxes : understudy::as_member<2, structures::mailboxes, 3> {};
+struct boxes : understudy::as_member<2, structures::mailboxes, 4> {};
 
 struct M : understudy::combined<M, Tag, boxes> {
   static constexpr std::string_view service_name = "reference";

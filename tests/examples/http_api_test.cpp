@@ -450,10 +450,11 @@ TEST_CASE_FIXTURE(fixture, "a write in a session is not_applied only if no attem
                              {"Understudy-Number", "1"}});
     return json_of(answer).at("certainty").get<std::string>();
   };
-  for (const auto code : {errc::session_unknown, errc::no_leader, errc::overloaded, errc::stopped,
-                          errc::storage_full, errc::machine_stopped, errc::too_large})
+  for (const auto code :
+       {errc::session_unknown, errc::no_leader, errc::overloaded, errc::stopped, errc::storage_full,
+        errc::machine_stopped, errc::too_large, errc::sequence_reused})
     CHECK_MESSAGE(put(code) == "unknown", code);
-  for (const auto code : {errc::rejected, errc::sequence_reused, errc::not_applied})
+  for (const auto code : {errc::rejected, errc::not_applied})
     CHECK_MESSAGE(put(code) == "not_applied", code);
   CHECK(put(errc::reply_too_large) == "applied");
 }

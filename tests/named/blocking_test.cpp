@@ -207,6 +207,41 @@ TEST_CASE_FIXTURE(hosting, "an overdue blocking handler is told to stop, and kee
   CHECK(got(std::move(open)) == 1);
 }
 
+TEST_CASE_FIXTURE(hosting,
+                  "a host whose calls hang gives up its names, until no other host is left") {
+  const auto stuck = host(hooks(hangs, {.attempts = 9, .pauses = {}, .threads_max = 1}),
+                          {.handle_limit = 200ms});
+  std::vector<std::future<expected<int>>> open;
+  open.reserve(20);
+  for (int i = 0; i < 20; ++i)
+    open.push_back(names.request<hook>(std::to_string(i), call_out{}));
+  REQUIRE(eventually([&] { return far.entered == 1; }));
+  const auto sound = host(hooks([](const named<hook>& me) { return me.state().calls; }));
+  for (auto& one : open)
+    CHECK(got(std::move(one)) == 1);
+  sound.stop().wait();
+  CHECK(got(names.request<hook>("other", peek{})) == 0);
+  CHECK(far.entered == 1);
+}
+
+TEST_CASE_FIXTURE(hosting, "a service can wait for a blocking handler that outlasts its host") {
+  const auto& guests = *first.body().guests;
+  const auto part = host(hooks(hangs), {.stop_limit = 1ms});
+  REQUIRE(got(names.send<hook>("a", call_out{})));
+  REQUIRE(eventually([&] { return far.entered == 1; }));
+  part.stop().wait();
+  CHECK_FALSE(guests.await_departure(50ms));
+  far.open();
+  CHECK(guests.await_departure(patience));
+}
+
+TEST_CASE("the histograms of a kind have buckets for long waits and long handlers") {
+  structures::detail::kind_counts counts;
+  counts.add({}, {.waited = 50min, .handled = 25s});
+  CHECK(counts.read().waits.buckets.back() == 0);
+  CHECK(counts.read().handling.buckets.back() == 0);
+}
+
 TEST_CASE_FIXTURE(hosting, "a host follows the stop_limit and the debug log of its service") {
   auto& guests = *first.body().guests;
   const auto line = std::make_shared<std::promise<std::map<std::string, std::string>>>();

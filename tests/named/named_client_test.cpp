@@ -45,11 +45,11 @@ using append = logbook::append;
 
 struct logbooks : as_member<1, mailboxes, 2> {};
 
-/// The fifth release has had version 1 of this machine.
+/// The fifth release has had version 1 of this machine, and the sixth release version 2.
 struct archive_room : combined<archive_room, logbooks> {
   static constexpr std::string_view service_name = "archive";
-  static constexpr std::uint32_t machine_version = 2;
-  using versions = version_table<raises_member<2, logbooks, 3>>;
+  static constexpr std::uint32_t machine_version = 3;
+  using versions = version_table<raises_member<2, logbooks, 3>, raises_member<3, logbooks, 4>>;
 
   struct post {
     using reply = mail::message_number;
@@ -71,6 +71,10 @@ caf::behavior serve(caf::event_based_actor*, const named<logbook>& me) {
   return me.behavior([me](const append& what) {
     if (what.text == "ink")
       refuse("no ink after '" + me.state().text + "'");
+    if (what.text == "key")
+      return me.message_key();
+    if (what.text == "post")
+      me.submit<archive_room>(archive_room::post{});
     return me.state().text += what.text;
   });
 }
@@ -103,7 +107,7 @@ TEST_CASE_FIXTURE(calling, "a key names one message, at a node and at a client")
   CHECK(error_of(got(outside.request<logbook>("a", append{"ink"}, "bad")))
         == "rejected: no ink after '1'");
   CHECK(error_of(got(names.request<logbook>("a", append{"3"}, "first")))
-        == "rejected: the idempotency key belongs to another message to logbook/a");
+        == "sequence_reused: the idempotency key belongs to another message to logbook/a");
   CHECK(error_of(got(names.request<logbook>("a", append{"3"}, "")))
         == "rejected: the idempotency key is empty");
   CHECK(got(names.query<logbook>("a", logbook::read{})) == "12");
@@ -180,12 +184,11 @@ TEST_CASE_FIXTURE(calling, "a command that meets a full mailbox fails with overl
   CHECK(error_of(got(first.submit(archive_room::post{}))).starts_with("rejected"));
 }
 
-/// Has the three voters of a cluster that commit 1ca6968e has stopped. The data of one name is in
-/// their snapshots, and that of the other name in their logs. Each name has a state, two waiting
-/// messages, a timer of about two seconds, and a timer of a day.
+/// Starts the three voters of a cluster that an earlier release has stopped. The data of one name
+/// is in their snapshots, and that of the other name in their logs.
 struct updating : test_support::scratch, calling {
-  updating() {
-    const auto packed = std::filesystem::path{__FILE__}.parent_path() / "fifth_release.tar.gz";
+  void resume(const char* archive) {
+    const auto packed = std::filesystem::path{__FILE__}.parent_path() / archive;
     const auto directory = make("old");
     test_support::logged_process tar{{"tar", "-C", directory, "-xzf", packed.string()},
                                      path("tar.log")};
@@ -207,8 +210,11 @@ struct updating : test_support::scratch, calling {
   std::vector<node<archive_room>> old;
 };
 
+// Commit 1ca6968e has left each name with a state, two waiting messages, a timer of about two
+// seconds, and a timer of a day.
 TEST_CASE_FIXTURE(updating,
                   "a cluster of the fifth release keeps its states, timers and messages") {
+  resume("fifth_release.tar.gz");
   const named_client updated{system, old[1].member<logbooks>()};
   const auto raise = [&] { REQUIRE(got(old[0].use_machine_version(2))); };
   CHECK(got(updated.query<logbook>("log", logbook::read{})) == "state");
@@ -236,6 +242,42 @@ TEST_CASE_FIXTURE(updating,
     REQUIRE(timers.size() == 1);
     CHECK(timers[0].left > 23h);
   }
+  part.stop().wait();
+}
+
+// Under commit a63e605c, each name has handled "state" and "post", with these texts as their keys.
+// A "key" with that key and a "post" without a key wait in its mailbox.
+TEST_CASE_FIXTURE(
+    updating, "a cluster of the sixth release keeps its keys, messages and submitted commands") {
+  resume("sixth_release.tar.gz");
+  const named_client updated{system, old[1].member<logbooks>()};
+  const auto finish_update = [&] {
+    REQUIRE(got(old[0].use_protocol_version(9)));
+    REQUIRE(got(old[0].use_machine_version(3)));
+  };
+  CHECK(old[0].status().protocol_version == 8);
+  bool finishes_first = false;
+  SUBCASE("a host serves in the old versions") {}
+  SUBCASE("the messages wait during the update") {
+    finishes_first = true;
+    finish_update();
+  }
+  const auto part = host(old[2]);
+  for (const auto* name : {"snapshot", "log"}) {
+    CHECK(got(updated.request<logbook>(name, append{"post"}, "post")) == "statepost");
+    CHECK(got(updated.request<logbook>(name, append{"other"}, "state")).error().code
+          == errc::sequence_reused);
+    const auto key = got(updated.request<logbook>(name, append{"key"}, "key")).value();
+    CHECK(std::to_string(std::stoull(key)) == key);
+    CHECK(got(updated.request<logbook>(name, append{"!"})) == "statepostpost!");
+  }
+  if (!finishes_first)
+    finish_update();
+  CHECK(got(updated.request<logbook>("log", append{"key"})).value().find('-') == 16);
+  REQUIRE(got(updated.request<logbook>("log", append{"post"})));
+  CHECK(got(updated.request<logbook>("a", append{})) == "postedpostedpostedpostedposted");
+  for (const auto& one : old)
+    CHECK(one.status().divergences.empty());
   part.stop().wait();
 }
 

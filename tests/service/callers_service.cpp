@@ -48,7 +48,7 @@ struct account {
 };
 
 struct jobs : understudy::as_member<1, structures::queue<>, 3> {};
-struct accounts : understudy::as_member<2, structures::mailboxes, 3> {};
+struct accounts : understudy::as_member<2, structures::mailboxes, 4> {};
 
 struct bank : understudy::combined<bank, jobs, accounts> {
   struct publish {

@@ -81,7 +81,9 @@ struct wrapper : testing::tally {
   bytes apply(const pass& what, const applied_at& at) {
     const auto command = wire::address_request(boxes::number, what.request);
     bytes report;
-    return detail::combination<service>::apply(inner, command, at, 1, nullptr, report).value();
+    std::optional<carried_commands> carried;
+    return detail::combination<service>::apply({inner, at, 1, nullptr, carried}, command, report)
+        .value();
   }
   [[nodiscard]] bytes query(const look& what) const {
     return answer_query(inner.member<boxes>(), what.request).value();
@@ -140,6 +142,8 @@ public:
   name_reader reader{*this};
   std::map<mail::address, std::size_t> sizes; ///< of the states, as its waits have reported them
   bool is_killed = false;
+  /// Its queries wait here and not at the node, because a run ends only without open calls.
+  bool is_calm = false;
 
 private:
   void call(request_body what, interval deadline, taker then) override {
@@ -150,8 +154,12 @@ private:
           };
     const auto late = std::holds_alternative<query>(what) ? errc::timed_out : errc::outcome_unknown;
     after(deadline, [end, late] { end(fail(late)); });
-    call_mailboxes(run_, at_, std::move(what), [this, end](const expected<reply>& got) {
-      after({}, [end, got] { end(got); });
+    log_index needed;
+    if (auto* asked = std::get_if<query>(&what); asked && is_calm)
+      needed = std::exchange(asked->at_least, {});
+    call_mailboxes(run_, at_, std::move(what), [this, end, needed](const expected<reply>& got) {
+      if (!got || got->index >= needed)
+        after({}, [end, got] { end(got); });
     });
   }
 
@@ -224,9 +232,11 @@ private:
   void act() {
     if (is_over_)
       return;
-    for (auto*& one : running_)
+    for (auto*& one : running_) {
       if (!one || one->is_dead())
         one = &add_process();
+      one->is_calm = calm_since_.has_value();
+    }
     if (!calm_since_ && random_.chance(0.005))
       any_process().is_killed = true;
     if (!calm_since_ && random_.chance(0.3))
@@ -271,8 +281,8 @@ private:
   }
 
   void follow(caller_process& in, const mail::address& name, std::optional<std::uint64_t> known) {
-    const auto size_of = [](const bytes* state, const bytes&) -> expected<bytes> {
-      return wire::encode(requests_in(state).size());
+    const auto size_of = [](const bytes* state) -> expected<detail::opened_state> {
+      return [size = requests_in(state).size()](const bytes&) { return wire::encode(size); };
     };
     const auto then = [=, this, &in](const expected<name_reply>& got) {
       if (got && got->body) {
@@ -281,10 +291,14 @@ private:
         in.sizes[name] = size;
         seen_.changes += known ? 1 : 0;
       }
-      in.is_killed = !got;
-      in.after({}, [=, this, &in] { follow(in, name, got->tag); });
+      const bool is_cut_off
+          = !got && (got.error().code == errc::no_leader || got.error().code == errc::stale);
+      in.is_killed = !got && !is_cut_off;
+      in.after(is_cut_off ? 100ms : 0ms,
+               [=, this, &in] { follow(in, name, got ? got->tag : known); });
     };
-    in.reader.add({name, {}, size_of, 2s, known, 1h}, run_->now(), then);
+    const auto tags = known ? std::vector{*known} : std::vector<std::uint64_t>{};
+    in.reader.add({name, {}, size_of, 2s, tags, 1h}, run_->now(), then);
   }
 
   // -- the host -----------------------------------------------------------------------------------

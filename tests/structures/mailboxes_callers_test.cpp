@@ -160,6 +160,55 @@ TEST_CASE("the table of changes admits that it has forgotten some") {
   CHECK(table.read({last - 1}).names == std::vector{mail::hash_of("a")});
 }
 
+// -- the keys of messages -------------------------------------------------------------------------
+
+struct salted_office : keyed_office {
+  [[nodiscard]] std::vector<std::string> message_keys() const {
+    std::vector<std::string> all;
+    for (const auto& one : ask(mail::take_full{{host}}).first)
+      all.push_back(mail::key_of(one.salt, one.id));
+    return all;
+  }
+
+  void post(const std::string& name, std::uint64_t sender) {
+    apply_and_reload(mail::send{{sender}, 0, 1h, {{{name}, {1}}}});
+  }
+};
+
+TEST_CASE_FIXTURE(salted_office, "a message from before version 4 keeps its id as its key") {
+  const auto id = std::to_string(apply(mail::letter{"k/a"}).value);
+  CHECK(message_keys() == std::vector{id});
+  use_version(4);
+  const auto next = std::to_string(apply_and_reload(mail::letter{"k/b"}).value);
+  CHECK(message_keys() == std::vector{id}); // no command has brought a random number yet
+  apply_and_reload(mail::renew{{1}, 100h});
+  const auto all = message_keys();
+  REQUIRE(all.size() == 2);
+  CHECK(all[0] == id);
+  CHECK(all[1].substr(16) == "-" + next);
+}
+
+TEST_CASE("clusters with equal ids have other keys, also after two restores of one backup") {
+  salted_office east, west;
+  for (auto* one : {&east, &west}) {
+    one->use_version(4);
+    one->post("k/a", one == &east ? 11 : 12);
+  }
+  const auto before = east.message_keys();
+  CHECK(before.at(0) != west.message_keys().at(0));
+  CHECK(before[0].substr(16) == west.message_keys()[0].substr(16));
+
+  east.post("k/b", 13);
+  CHECK(east.message_keys().at(1).starts_with(before[0].substr(0, 17)));
+  west.machine = east.machine;
+  for (auto* one : {&east, &west}) {
+    one->now.index = {2 * mail::restore_gap};
+    one->post("k/c", one == &east ? 14 : 15);
+    CHECK(one->message_keys().at(0) == before[0]);
+  }
+  CHECK(east.message_keys().at(2) != west.message_keys().at(2));
+}
+
 // -- submitted commands ---------------------------------------------------------------------------
 
 struct till {
@@ -214,15 +263,29 @@ struct open_store {
   }
   [[nodiscard]] int sum() const { return port.get().member<cash>().sum; }
 
+  [[nodiscard]] static decltype(entry::what) configuration_of(std::uint32_t protocol) {
+    configuration made{.cluster = {1}, .members = {{.id = {1}, .entered = {1}}}};
+    made.protocol_version = protocol;
+    return share<payload>(std::make_shared<const configuration>(std::move(made)));
+  }
+
+  /// Applies the log to a new replica, and returns the sum that it shows to a peer.
+  [[nodiscard]] std::uint64_t digest_of_log(applied_hook on_applied = {}, store first = {}) const {
+    replica build{make_port(std::move(first)), std::move(on_applied)};
+    outbox out;
+    apply_entries all{.entries = log};
+    build.on(all, {}, out);
+    REQUIRE(build.applied() == index);
+    compare_digests asked{{1}};
+    build.on(asked, {}, out);
+    return out.notices.back().as<digests_compared>()->own.sums.back().sum;
+  }
+
   typed_machine<store> port{{}};
   mail::finish_submitting batch;
   log_index index{1};
   bytes last;
-  std::vector<entry> log{{index,
-                          {1},
-                          {},
-                          share<payload>(std::make_shared<const configuration>(configuration{
-                              .cluster = {1}, .members = {{.id = {1}, .entered = {1}}}}))}};
+  std::vector<entry> log{{index, {1}, {}, configuration_of(protocol_newest)}};
 };
 
 TEST_CASE_FIXTURE(open_store,
@@ -233,16 +296,70 @@ TEST_CASE_FIXTURE(open_store,
   const auto got = apply(batch);
   CHECK(got.verdicts == std::vector{verdict::done, verdict::outdated, verdict::done});
   CHECK(got.refusals.at(1) == "the till holds less");
-  const auto seen
-      = decode_change<store>({.body = wire::reported_command(last), .reply = port.take_report()})
-            .value();
-  CHECK(seen.as<store::sell>()->command.by == 5);
-  CHECK(seen.of<cash>().size() == 2);
-  CHECK(seen.of<boxes>().at(1).as<mail::finish_submitting>());
+  CHECK(port.take_carried().value().applied.size() == 2);
   apply(batch);
   CHECK(sum() == 7);
   CHECK(usage().states == 2);
   CHECK(usage().waiting == 2);
+}
+
+TEST_CASE_FIXTURE(open_store,
+                  "each submitted command is a change, and a watcher gets all or none") {
+  batch.results[0].command = submission_of<store>(store::sell{{5}}).value();
+  batch.results[1].command = submission_of<store>(store::sell{{6}}).value();
+  batch.results[2].state = text(std::string(20'000, 'x'));
+  apply(batch);
+  change_history history{1 << 20};
+  std::vector<applied_command> all;
+  static_cast<void>(digest_of_log([&](const applied_command& one) {
+    if (one.index == index)
+      all.push_back(one);
+  }));
+  REQUIRE(all.size() == 3);
+  CHECK(decode_change<store>(all[0]).value().as<store::sell>()->reply == 5);
+  CHECK(decode_change<store>(all[1]).value().as<store::sell>()->reply == 11);
+  CHECK(decode_change<store>(all[1]).value().of<cash>().size() == 1);
+  CHECK(decode_change<store>(all[2]).value().of<boxes>().at(0).as<mail::finish_submitting>());
+
+  history.add(all);
+  wire::watch_reader reader{index};
+  std::size_t seen = 0;
+  do
+    seen = history.read(wire::decode_watch_request(reader.request({}, 1).body).value(), index)
+               .and_then([&](const bytes& part) { return reader.read(part); })
+               .value()
+               .size();
+  while (reader.has_part());
+  CHECK(seen == 3);
+}
+
+TEST_CASE_FIXTURE(open_store,
+                  "a watcher reads the single change in which 0.6.0 reports a carrier") {
+  const auto sold = wire::split_address(submission_of<store>(store::sell{{5}}).value());
+  const auto reply = wire::encode(apply(batch));
+  const auto report = wire::encode_report({{sold.member, sold.body, wire::encode(5)},
+                                           {boxes::number, wire::split_address(last).body, reply}});
+  const auto seen = decode_change<store>(
+                        {.body = wire::address_request(wire::whole_machine, {}), .reply = report})
+                        .value();
+  CHECK(seen.as<store::sell>()->command.by == 5);
+  CHECK(seen.of<boxes>().at(0).as<mail::finish_submitting>());
+}
+
+TEST_CASE_FIXTURE(open_store,
+                  "from protocol 9 on, the digest has the results of submitted commands") {
+  batch.results[0].command = submission_of<cash>(till::add{1}).value();
+  apply(batch);
+  const auto differs_with
+      = [&](store other) { return digest_of_log() != digest_of_log({}, std::move(other)); };
+  store replies_otherwise, refuses;
+  replies_otherwise.member<cash>().sum = 1;
+  refuses.member<cash>().sum = -5;
+  for (const std::uint32_t protocol : {8U, 9U}) { // 0.6.0 has only the command in its digest
+    log.front().what = configuration_of(protocol);
+    CHECK(differs_with(replies_otherwise) == (protocol == 9));
+    CHECK(differs_with(refuses) == (protocol == 9));
+  }
 }
 
 TEST_CASE_FIXTURE(open_store, "builds that word the refusal of a command differently agree") {
@@ -251,15 +368,9 @@ TEST_CASE_FIXTURE(open_store, "builds that word the refusal of a command differe
   apply(batch);
   const auto digest_with = [&](std::string reason) {
     std::swap(till::reason, reason);
-    replica build{make_port(store{})};
-    outbox out;
-    apply_entries all{.entries = log};
-    build.on(all, {}, out);
-    compare_digests asked{{1}};
-    build.on(asked, {}, out);
+    const auto sum = digest_of_log();
     till::reason = reason;
-    CHECK(machine_in<store>(build.machine()).member<cash>().sum == 2);
-    return out.notices.back().as<digests_compared>()->own.sums.back().sum;
+    return sum;
   };
   CHECK(digest_with("too little") == digest_with("not enough"));
 }

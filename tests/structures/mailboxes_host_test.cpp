@@ -6,6 +6,7 @@
 
 #include "structures/support/host_bench.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -261,6 +262,76 @@ TEST_CASE_FIXTURE(hosting, "the sender of a message learns of a full disk at onc
   next_error = errc::storage_full;
   run();
   CHECK(sent.at("k/a") == errc::storage_full);
+}
+
+TEST_CASE_FIXTURE(hosting, "a message behind which a caller waits passes the backlog of its type") {
+  terms.queued_max = 8;
+  std::string name = "k/39";
+  SUBCASE("the host has skipped it") {}
+  SUBCASE("it waits in the host") {
+    name = "k/5";
+  }
+  terms.active_max = 1;
+  for (int i = 0; i < 40; ++i)
+    apply(mail::letter{"k/" + std::to_string(i)});
+  start_host(3);
+  sender.add({name}, true, time() + 1h, [](const expected<bytes>&) {});
+  for (run(); usage().waiting > 0; run())
+    end(handled.back());
+  CHECK(handled.size() == 41);
+  CHECK(std::ranges::find(handled, name) - handled.begin() <= 2);
+}
+
+TEST_CASE_FIXTURE(hosting,
+                  "a host whose pool has only abandoned handlers leaves, unless it is alone") {
+  start_host(3);
+  post("k/a");
+  report("k/a", handler_step::needs_thread);
+  run(1min);
+  CHECK(warnings.empty());
+  is_clogged = true;
+  for (int i = 0; i < 5; ++i)
+    run(1s);
+  run(1s);
+  CHECK_FALSE(unfit);
+  REQUIRE(warnings.size() == 1);
+  CHECK(warnings[0].starts_with("all threads of the kind k are in handlers that have exceeded"));
+  apply(mail::join{{2}, 1h});
+  run();
+  CHECK(unfit == unfitness::pool_clogged);
+}
+
+TEST_CASE_FIXTURE(hosting, "a gate that delays one submitted command delays no other result") {
+  start_host(3);
+  post("k/a");
+  post("k/b");
+  gate_error = errc::overloaded;
+  gate = [](const command& what) { return what.body.text().find("slow") == std::string::npos; };
+  end("k/a", {.command = bytes{"slow"}});
+  end("k/b");
+  for (int i = 0; i < 4; ++i)
+    run(1s);
+  CHECK(usage().waiting == 1);
+  post("k/c");
+  end("k/c");
+  run(); // during the pause after the last refusal
+  CHECK(usage().waiting == 1);
+}
+
+TEST_CASE_FIXTURE(hosting,
+                  "a host at an older node serves, but never runs a message without its salt") {
+  lacks_take_full = true;
+  start_host(3);
+  run(10ms);
+  post("k/a");
+  CHECK(runs("k/a"));
+  use_version(4);
+  lacks_take_full = false;
+  send("k/b", "");
+  for (int i = 0; i < 3; ++i)
+    run(10ms);
+  REQUIRE(runs("k/b"));
+  CHECK(actors.at("k/b")->open->salt != 0);
 }
 
 } // namespace mailboxes_host_test

@@ -45,7 +45,7 @@ struct totals {
 
 /// Three processes host ten names and send to them. Handlers pass messages on, set timers, submit
 /// commands, block, fail and hang. The limits of the hosts are so low that ten names make a
-/// backlog. Most runs update to versions 2 and 3, early or late.
+/// backlog. Most runs update to versions 2 to 4, early or late.
 class mail_run : public structure_run<updatable_mailboxes, mail_audit> {
 public:
   explicit mail_run(totals& all) : seen_{all} {}
@@ -68,6 +68,9 @@ private:
       if (own_->in->is_dead()) // of another message in this step
         return;
       run_.require(own_->in->is_held(), "A10", "a handler begins while its lease has lapsed");
+      run_.require(own_->in->is_old()
+                       || run_.salts_.try_emplace(what.id, what.salt).first->second == what.salt,
+                   "A13", "two attempts of a message have different keys");
       open_ = what;
       began_ = own_->in->now();
       if (run_.random().chance(0.2))
@@ -135,7 +138,7 @@ private:
       update_chance_ = random().chance(0.6) ? 0.5 : 0.005;
       keep_processes();
     }
-    if (format_ < 3 && random().chance(format_ < 2 ? update_chance_ : update_chance_ / 2))
+    if (format_ < 4 && random().chance(format_ < 2 ? update_chance_ : update_chance_ / 2))
       send(any_caller(), mailboxes::raise_version{format_ + 1});
     auto& process = *running_.at(random().below(running_.size()));
     if (random().chance(0.007))
@@ -400,6 +403,7 @@ private:
   void lose_history() override {
     is_restored_ = true;
     format_ = 1;
+    salts_.clear(); // a backup can precede the salt of a waiting message
     lost_tokens_ = highest_ + (std::uint64_t{1} << 32); // above all that the lost cluster drew
     newest_.clear();
   }
@@ -452,12 +456,14 @@ private:
   std::set<fencing_token> accused_; ///< the leases that a report may have ended
   double update_chance_ = 0;
   std::uint32_t format_ = 1;
+  std::map<mail::message_number, std::uint64_t> salts_;
   bool is_restored_ = false;
   std::string undone_ = "A8: there is no leader";
   interval calm_for_{0};
 };
 
-TEST_CASE("A1 to A10: each message changes the state of its named actor once, under all faults") {
+TEST_CASE(
+    "A1 to A10, A13: each message changes the state of its named actor once, under all faults") {
   totals seen;
   if (check_random_runs<mail_run>(20, seen) >= 10)
     CHECK(

@@ -181,7 +181,7 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
       mail::join{{3}, 1h, 2}, mail::take_timed{{{521}, {778}}},
       mail::claim{{521}, 1, true, {last.of.turn}},
       mail::finish_submitting{{{{last, {}, {}, bytes{"command"}}}, {{last}}}},
-      mail::get_key_usage{}, mail::read_changes{{20}});
+      mail::get_key_usage{}, mail::read_changes{{20}}, mail::take_full{{{521}, {778}}});
   REQUIRE_MESSAGE(checked, checked.error());
   CHECK_MESSAGE(!checked->wrote, "commit the new lines");
 }

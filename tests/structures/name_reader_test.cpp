@@ -36,6 +36,7 @@ struct note {
   using queries = understudy::queries<length>;
 
   [[nodiscard]] std::size_t query(length) const {
+    ++runs;
     if (text == "secret")
       refuse("it is secret");
     if (text == "broken")
@@ -43,6 +44,7 @@ struct note {
     return text.size();
   }
 
+  static inline int runs = 0;
   std::string text;
   template <class Archive> void serialize(Archive& archive) { archive(text); }
 };
@@ -73,11 +75,13 @@ struct desk : structure_support::updated_office, mail::call_driver {
   /// With `known`, the caller waits for a minute.
   ticket read(const std::string& name, std::optional<std::size_t> known = {}, query how = {}) {
     how.body = structures::detail::encode_kind_query<note>(note::length{});
-    const auto answer = [](const bytes* state, const bytes& asked) {
+    const auto answer = [](const bytes* state) {
       ++evaluations;
-      return understudy::detail::answer_from_state<note>(state, asked);
+      return understudy::detail::open_state<note>(state);
     };
-    const auto tag = known ? std::optional{digest_of(wire::encode(*known).view())} : std::nullopt;
+    std::vector<std::uint64_t> tag;
+    if (known)
+      tag = {digest_of(wire::encode(*known).view())};
     return reader.add({"note/" + name, how, answer, 10s, tag, 1min}, time,
                       [this](const expected<name_reply>& got) { results.push_back(text_of(got)); });
   }
@@ -115,6 +119,15 @@ struct desk : structure_support::updated_office, mail::call_driver {
       calls.erase(found);
       one.then(reply_to(one.what), time);
     }
+  }
+
+  /// Lets the next poll time out after a second, and gives the probe that follows it this result.
+  void end_round(const expected<reply>& probed) {
+    const auto poll = next_call();
+    poll.then(fail(errc::timed_out), time += 1s);
+    const auto probe = next_call();
+    REQUIRE(probe.what.consistency == consistency::linearizable);
+    probe.then(probed, time);
   }
 
   [[nodiscard]] std::string ended() {
@@ -186,6 +199,52 @@ TEST_CASE_FIXTURE(desk, "a waiting caller costs nothing while other names change
   CHECK(ended() == "3");
 }
 
+TEST_CASE_FIXTURE(desk,
+                  "a change is decoded once for all its callers, and equal queries run once") {
+  for (int i = 0; i < 1'000; ++i)
+    read("a", 0);
+  settle();
+  evaluations = note::runs = 0;
+  write("a", "one");
+  settle();
+  CHECK(results.size() == 1'000);
+  CHECK(evaluations == 1);
+  CHECK(note::runs == 1);
+}
+
+TEST_CASE_FIXTURE(
+    desk, "a wait outlasts an idle log and an election, but not a node that is left behind") {
+  read("a", 0);
+  settle();
+  const reply idle{{}, now.index};
+  for (int i = 0; i < 4; ++i) {
+    end_round(idle);
+    end_round(fail(errc::no_leader));
+    end_round(fail(errc::timed_out));
+  }
+  end_round(idle);
+  CHECK(ended().empty());
+  expected<reply> probed = fail(errc::timed_out);
+  std::string error = "no_leader";
+  SUBCASE("it is cut off") {}
+  SUBCASE("it applies nothing") {
+    probed = reply{{}, now.index.next()};
+    error = "stale";
+  }
+  for (int i = 0; i < 3; ++i)
+    end_round(probed);
+  CHECK(ended().starts_with(error));
+}
+
+TEST_CASE_FIXTURE(desk, "a node without a leader never says that a reply is unchanged") {
+  read("a", 0);
+  settle();
+  time += 58s;
+  end_round(fail(errc::no_leader));
+  static_cast<void>(reader.step(instant{} + 1min));
+  CHECK(ended().starts_with("no_leader"));
+}
+
 TEST_CASE_FIXTURE(desk, "a wait ends at once with another reply, at its limit, or on request") {
   read("a", 5);
   read("b", 0);
@@ -246,7 +305,7 @@ TEST_CASE_FIXTURE(desk, "a wait outlasts passing failures, and ends with its nod
     next_call().then(fail(code), time);
   settle();
   CHECK(ended() == "3");
-  for (int i = 0; i < 2; ++i)
+  for (int i = 0; i < 3; ++i) // the poll, the probe and the read
     next_call().then(fail(errc::stopped, "it leaves"), time);
   CHECK(ended() == "stopped: it leaves");
 }

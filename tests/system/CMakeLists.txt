@@ -64,6 +64,13 @@ understudy_program(callers_service understudy_public_code)
 target_link_libraries(callers_service PRIVATE understudy::compiled_service)
 understudy_test(example.callers_service
   "${tests}/service/callers_service" $<TARGET_FILE:callers_service> ${nodectl})
+understudy_test(processes.ways_to_wait
+  "${tests}/service/ways_to_wait" ${node} $<TARGET_FILE:callers_service>)
+
+add_executable(few_threads "${tests}/named/few_threads.cpp")
+understudy_program(few_threads understudy_public_code)
+target_link_libraries(few_threads PRIVATE understudy_test_main)
+understudy_test(processes.few_threads few_threads)
 
 # An update of a cluster that begins with table version 1.
 add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")

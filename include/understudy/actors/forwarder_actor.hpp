@@ -283,7 +283,7 @@ private:
       if (!good && enters_here)
         this->shared().board.count_refused(good.error().code);
       if (!good)
-        refused.batch.push_back({r.id, tl::unexpected<failure>{std::move(good.error())}});
+        refused.batch.push_back({r.id, tl::unexpected{detail::as_lasting(good.error())}});
       return !good;
     });
     if (!refused.batch.empty())
@@ -299,7 +299,7 @@ private:
     if (!callers_.find(answer->id)) // a part may reply twice
       return true;
     auto slot = callers_.remove(answer->id);
-    if (!answer->result)
+    if (!answer->result && slot.changes_data())
       detail::mark_if_passing(answer->result.error());
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
       this->shared().replies->post(answering(std::move(slot), std::move(answer->result)));

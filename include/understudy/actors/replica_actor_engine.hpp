@@ -94,7 +94,7 @@ UNDERSTUDY_SEAM any_actor spawn_keeper<plain_keeper>(caf::actor_system& system,
                                                      std::shared_ptr<keeper_task> task,
                                                      bool detached) {
   if (detached)
-    return forget_type(system.spawn<plain_keeper, caf::detached>(std::move(task)));
+    return forget_type(detail::spawn_in_thread<plain_keeper>(system, std::move(task)));
   return forget_type(system.spawn<plain_keeper>(std::move(task)));
 }
 

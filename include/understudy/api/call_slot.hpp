@@ -48,6 +48,8 @@ public:
   /// Returns true if the call has no result yet.
   [[nodiscard]] explicit operator bool() const { return held_ != nullptr; }
 
+  [[nodiscard]] bool changes_data() const { return changes_data_; }
+
   /// From here on the request may have an effect, even if its reply is lost.
   void in_flight() { in_flight_ = true; }
 

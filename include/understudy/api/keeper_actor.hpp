@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/own_threads.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/seam.hpp>
@@ -47,7 +48,7 @@ template <class Keeper>
 [[nodiscard]] any_actor spawn_keeper(caf::actor_system& system, std::shared_ptr<keeper_task> task,
                                      bool detached = false) {
   if (detached)
-    return forget_type(system.spawn<Keeper, caf::detached>(std::move(task)));
+    return forget_type(detail::spawn_in_thread<Keeper>(system, std::move(task)));
   return forget_type(system.spawn<Keeper>(std::move(task)));
 }
 

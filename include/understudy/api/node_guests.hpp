@@ -7,6 +7,8 @@
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/fresh_seed.hpp>
 
+#include <condition_variable>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
@@ -81,6 +83,23 @@ public:
     return all;
   }
 
+  /// Hold the result while functions of the application may run.
+  [[nodiscard]] std::shared_ptr<const void> begin_stay() const {
+    const std::lock_guard lock{stays_->mutex};
+    ++stays_->open;
+    return {nullptr, [all = stays_](const void*) {
+              const std::lock_guard alone{all->mutex};
+              --all->open;
+              all->changed.notify_all();
+            }};
+  }
+
+  /// Returns true if all stays end within `limit`.
+  [[nodiscard]] bool await_departure(interval limit) const {
+    std::unique_lock lock{stays_->mutex};
+    return stays_->changed.wait_for(lock, limit, [this] { return stays_->open == 0; });
+  }
+
   /// `added` counts while it exists.
   void add(std::weak_ptr<const condition> added) {
     const std::lock_guard lock{mutex_};
@@ -99,6 +118,13 @@ public:
   }
 
 private:
+  struct stays {
+    std::mutex mutex;
+    std::condition_variable changed;
+    std::size_t open = 0;
+  };
+
+  const std::shared_ptr<stays> stays_ = std::make_shared<stays>();
   mutable std::mutex mutex_;
   warning_sink log_;
   service_terms service_;

@@ -5,6 +5,7 @@
 /// Runs functions of the application for a component that must never wait for them.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/own_threads.hpp>
 #include <understudy/observe/events.hpp>
 
 #include <chrono>
@@ -33,7 +34,7 @@ public:
     if (was_running)
       shared_->changed.notify_one();
     else
-      system_->spawn<caf::detached>([all = shared_] { all->run(); });
+      run_in_thread(*system_, [all = shared_] { all->run(); });
   }
 
 private:

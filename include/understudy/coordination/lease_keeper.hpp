@@ -8,6 +8,7 @@
 /// a detached actor, so that the actor system waits for its end.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/own_threads.hpp>
 #include <understudy/api/side_thread.hpp>
 #include <understudy/coordination/lease_clock.hpp>
 #include <understudy/core/time.hpp>
@@ -135,8 +136,8 @@ public:
   }
 
   explicit lease_keeper(caf::actor_system& system) {
-    system.spawn<caf::detached>(
-        [tasks = agenda, side = side_thread{system}] { run(*tasks, side); });
+    understudy::detail::run_in_thread(
+        system, [tasks = agenda, side = side_thread{system}] { run(*tasks, side); });
   }
   lease_keeper(const lease_keeper&) = delete;
   lease_keeper& operator=(const lease_keeper&) = delete;

@@ -23,8 +23,8 @@ enum class change_cause : std::uint8_t {
   return "command deadline session_end";
 }
 
-/// An encoded change of the state machine. An entry makes at most one. `decode_change` restores its
-/// types.
+/// An encoded change of the state machine. `decode_change` restores its types. The commands that
+/// named actors submit share the index of the command that stores their results, and precede it.
 struct applied_command {
   log_index index = {};
   log_time stamp = {};

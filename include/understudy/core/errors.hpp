@@ -4,7 +4,7 @@
 /// \file
 /// Lists all error codes.
 ///
-/// `is_uncertain()` identifies the errors that leave open whether a request was applied. The API
+/// `had_no_effect()` identifies the errors after which a command was certainly not applied. The API
 /// returns errors in an `expected<T>` and never throws them.
 
 #include <understudy/core/ids.hpp>
@@ -25,8 +25,8 @@ namespace understudy {
 /// The reason why a call failed. The numbers are part of the wire format and are never reused.
 enum class errc : std::uint8_t {
   none = 0,
-  // This attempt was certainly not applied, except with `reply_too_large`. With `session_unknown`
-  // and `already_answered`, an earlier attempt may have been.
+  // This attempt was certainly not applied, except with `reply_too_large`. With `session_unknown`,
+  // `already_answered` and `sequence_reused`, an earlier attempt may have been.
   invalid_option = 1,       ///< options are invalid or in conflict; the text names them
   cluster_exists = 2,       ///< a cluster's only member met another cluster of its service
   another_founder = 3,      ///< another node was started with `found` set, and goes first
@@ -44,7 +44,7 @@ enum class errc : std::uint8_t {
   undecodable = 15,         ///< the bytes are not a valid command, query or snapshot
   session_unknown = 16,     ///< no such session: expired, closed, or never opened
   too_many_sessions = 17,   ///< the cluster's session limit is reached
-  sequence_reused = 18,     ///< a request number was reused for another command
+  sequence_reused = 18,     ///< a request number or an idempotency key belongs to another request
   already_answered = 19,    ///< a request number below `answered_below`: its reply is gone
   not_applied = 20,         ///< the number was settled as never to be applied
   reply_too_large = 21,     ///< applied, but the reply is larger than the session may store
@@ -135,9 +135,18 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 45> errc_names{{
   return "unlisted";
 }
 
-/// Returns true if the error leaves open whether the request was applied.
+/// Returns true if a call has ended with its request in flight. See also `had_no_effect`.
 [[nodiscard]] constexpr bool is_uncertain(errc code) {
   return code == errc::outcome_unknown;
+}
+
+/// Returns true if a command with this error was not applied, and never will be. Otherwise a new
+/// command in its place can have its effect twice. An earlier call with `outcome_unknown` stays in
+/// doubt.
+[[nodiscard]] constexpr bool had_no_effect(errc code) {
+  return code != errc::none && code != errc::outcome_unknown && code != errc::reply_too_large
+         && code != errc::session_unknown && code != errc::already_answered
+         && code != errc::sequence_reused;
 }
 
 inline std::ostream& operator<<(std::ostream& out, errc code) {

@@ -8,6 +8,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
+#include <understudy/core/state_answerer.hpp>
 #include <understudy/core/time.hpp>
 
 #include <cstdint>
@@ -16,6 +17,7 @@
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 namespace understudy {
 
@@ -33,16 +35,13 @@ struct encoded_letter {
   std::string key = {}; ///< empty: the message has no idempotency key
 };
 
-/// Returns the encoded reply to a query of a kind. `state` is null for a name without a state.
-using state_answerer = expected<bytes> (*)(const bytes* state, const bytes& query);
-
 struct name_query {
   std::string to = {}; ///< `KIND/NAME`
   query asked = {};
   state_answerer answer = nullptr;
-  interval timeout{0};                     ///< of the first read
-  std::optional<std::uint64_t> known = {}; ///< the tag of the reply that the caller has
-  interval wait{0};                        ///< maximum time to wait for another reply
+  interval timeout{0};                   ///< of the first read
+  std::vector<std::uint64_t> known = {}; ///< the tags of the replies that the caller has
+  interval wait{0};                      ///< maximum time to wait for another reply
 };
 
 struct name_reply {
@@ -52,7 +51,7 @@ struct name_reply {
   interval age{0};
 };
 
-/// The sender's thread passes each result to the last argument.
+/// The thread of the sender or of the reader passes each result to the last argument.
 struct letter_port {
   std::function<void(encoded_letter, std::function<void(expected<reply>)>)> send = {};
   std::function<void(name_query, std::stop_token, std::function<void(expected<name_reply>)>)> ask

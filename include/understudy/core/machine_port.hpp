@@ -67,6 +67,18 @@ struct machine_kind {
   std::vector<std::string> (*outdated_in)(std::uint32_t version) = nullptr;
 };
 
+/// The commands that one command has applied, in their order, each as if it had come by itself.
+struct carried_commands {
+  struct item {
+    bytes body = {};
+    bytes reply = {};
+    bytes report = {}; ///< see `machine_port::take_report`
+  };
+
+  std::vector<item> applied = {};
+  bytes verdicts = {}; ///< the reply of the carrier, without the reasons of refusals
+};
+
 /// A state machine. Its functions pass on the exceptions of the application's code.
 class machine_port {
 public:
@@ -86,6 +98,8 @@ public:
   /// Returns the bytes that watchers receive in place of the reply of the last `apply`. They are
   /// empty if watchers receive the reply itself.
   [[nodiscard]] virtual bytes take_report() { return {}; }
+  /// Returns none unless the command of the last `apply` can carry other commands.
+  [[nodiscard]] virtual std::optional<carried_commands> take_carried() { return std::nullopt; }
   [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
 
   /// Returns the earliest deadline, if there is one.

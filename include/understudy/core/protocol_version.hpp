@@ -17,7 +17,7 @@
 namespace understudy {
 
 /// The newest protocol version that this release knows.
-inline constexpr std::uint32_t protocol_newest = 8;
+inline constexpr std::uint32_t protocol_newest = 9;
 
 /// The first version that a configuration can name, and whose leaders take `use_protocol_version`.
 inline constexpr std::uint32_t protocol_in_use_since = 6;
@@ -41,6 +41,8 @@ inline constexpr std::uint32_t lasting_pins_since = 7;
 inline constexpr std::uint32_t stop_marks_since = 8;
 /// The first version whose members all load a state that is nested deeper than a request may be.
 inline constexpr std::uint32_t deep_states_since = 8;
+/// The first version whose digests include the results of a command that carries other commands.
+inline constexpr std::uint32_t carried_digests_since = 9;
 
 /// The first version with `stop_report` and `silence_report`. Other members need not know it.
 inline constexpr std::uint32_t stop_reports_since = 8;

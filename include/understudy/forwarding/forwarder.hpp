@@ -20,6 +20,7 @@
 
 #include <understudy/core/data_age.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/draining.hpp>
@@ -349,7 +350,7 @@ private:
       return {errc::removed, "this node has left the roster: restart it to rejoin"};
     if (options_.check)
       if (auto good = options_.check(c.body); !good)
-        return std::move(good.error());
+        return detail::as_lasting(std::move(good.error()));
     if (c.body.size() > rules_.command_bytes_max && !roster())
       return {errc::no_leader, "this node does not know command_bytes_max of its cluster yet"};
     if (c.body.size() > rules_.command_bytes_max)

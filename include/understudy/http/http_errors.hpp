@@ -55,8 +55,6 @@ inline constexpr std::array call_errors{
     http_error{"rejected", 409, not_applied, false,
                "the write is invalid, or exceeds a limit of the queues or of the rates; `detail` "
                "has the reason"},
-    http_error{"sequence_reused", 409, not_applied, false,
-               "another write already used this number"},
     http_error{"not_applied", 409, not_applied, false,
                "the number is used up, but its write was never applied; use a new number"},
     http_error{"version_not_in_use", 409, not_applied, false,
@@ -71,6 +69,8 @@ inline constexpr std::array call_errors{
                "`/watch`: the node no longer has the changes at `from`; read the keys again"},
     http_error{"too_large", 413, not_applied, false,
                "a key, a value, a job, a transaction, a path or a body exceeds its limit"},
+    http_error{"sequence_reused", 422, unknown, false,
+               "a write with other content has used this number or this `Idempotency-Key`"},
     http_error{"reply_too_large", 500, applied, false,
                "the write was applied, but the session has no space for its reply"},
     http_error{
@@ -187,8 +187,8 @@ template <class Use> void each_http_error(Use use) {
 /// Returns the certainty of an error for a write that may have been sent before. Most errors only
 /// show that the latest attempt has failed.
 [[nodiscard]] inline certainty certainty_of_retry(const http_error& line) {
-  constexpr std::array<std::string_view, 5> for_every_attempt{
-      "invalid_option", "rejected", "sequence_reused", "not_applied", "reply_too_large"};
+  constexpr std::array<std::string_view, 4> for_every_attempt{"invalid_option", "rejected",
+                                                              "not_applied", "reply_too_large"};
   return std::ranges::count(for_every_attempt, line.name) > 0 ? line.certainty : certainty::unknown;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/thread_room.hpp>
 #include <understudy/http/io_loop.hpp>
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -26,12 +27,15 @@ struct io_loop::parts {
 
   /// Workers start on demand, because a killed process with fewer threads closes its sockets
   /// sooner. The other nodes wait for that.
-  void add_worker() {
+  ///
+  /// Returns false if there is no worker at all.
+  [[nodiscard]] bool add_worker() {
     try {
+      const auto alone = understudy::detail::thread_room::lock();
       workers.emplace_back([this] { jobs.run(); });
-    } catch (const std::system_error&) { // the system has no thread left
-      if (workers.empty())
-        throw;
+      return true;
+    } catch (const std::system_error&) { // the process has no thread left
+      return !workers.empty();
     }
   }
 
@@ -83,8 +87,8 @@ UNDERSTUDY_SEAM void io_loop::offload(task job) {
   const std::lock_guard lock{all.mutex};
   if (all.finished)
     return;
-  if (all.open_jobs >= all.workers.size() && all.workers.size() < workers_max)
-    all.add_worker();
+  if (all.open_jobs >= all.workers.size() && all.workers.size() < workers_max && !all.add_worker())
+    return static_cast<void>(asio::post(all.tasks, std::move(job)));
   ++all.open_jobs;
   asio::post(all.jobs, [&all, job = std::move(job)] {
     job();

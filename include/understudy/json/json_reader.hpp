@@ -8,6 +8,7 @@
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/json/conversion.hpp>
 #include <understudy/json/initial_values.hpp>
+#include <understudy/json/item_order.hpp>
 #include <understudy/json/json_tree.hpp>
 #include <understudy/json/numbers.hpp>
 
@@ -119,7 +120,7 @@ private:
     case form::list:
       return items(type, given);
     case form::dictionary:
-      return dictionary(type.parts.front().parts.back(), given);
+      return dictionary(type, given);
     case form::record:
       return record(type, given);
     case form::opaque:
@@ -177,7 +178,7 @@ private:
       refuse("must have " + std::to_string(count) + " items, but has "
              + std::to_string(given.items.size()));
     auto part = type.parts.begin();
-    for (std::size_t i = 0; i < given.items.size(); ++i) {
+    for (const auto i : order_of_items(type, given, is_coded_)) {
       const auto before = to_.size();
       value_at('[' + std::to_string(i) + ']', type.form == form::tuple ? *part++ : *part,
                given.items[i]);
@@ -186,12 +187,13 @@ private:
     }
   }
 
-  void dictionary(const description& mapped, const json_tree& given) {
+  void dictionary(const description& type, const json_tree& given) {
     require(given, given.is == kind::object, "an object");
     to_.write_size(given.items.size());
-    for (const auto& item : given.items) {
+    for (const auto i : order_of_items(type, given, is_coded_)) {
+      const auto& item = given.items[i];
       string(item.name);
-      value_at(step_to(item), mapped, item);
+      value_at(step_to(item), type.parts.front().parts.back(), item);
     }
   }
 

@@ -131,7 +131,7 @@ template <class Kind> consteval kind_row kind_row_of() {
                request_rows<typename Kind::messages>, check_message<Kind>};
   if constexpr (queries_traits<Kind>::size > 0) {
     row.queries = request_rows<typename Kind::queries>;
-    row.answer = answer_from_state<Kind>;
+    row.answer = open_state<Kind>;
   }
   return row;
 }

@@ -33,13 +33,18 @@ struct served_kind {
 using served_kinds = std::map<std::string, served_kind, std::less<>>;
 
 /// Without `has_threads`, blocking handlers run in the thread of their actor.
-[[nodiscard]] inline served_kinds
-serve_kinds(caf::actor_system& system, const std::vector<hosted_kind>& kinds, bool has_threads) {
+[[nodiscard]] inline served_kinds serve_kinds(caf::actor_system& system,
+                                              const std::vector<hosted_kind>& kinds,
+                                              bool has_threads, const log_sink& warn = {}) {
   served_kinds all;
   for (const auto& one : kinds) {
     const auto counts = std::make_shared<kind_counts>();
-    const blocking_pool::terms terms{.threads_max = one.options.threads_max,
-                                     .has_threads = has_threads};
+    blocking_pool::terms terms{.threads_max = one.options.threads_max, .has_threads = has_threads};
+    if (warn)
+      terms.on_lack = [warn, name = one.name](std::size_t threads) {
+        warn("the process is at its limit of threads, so the kind " + name + " has only "
+             + std::to_string(threads) + " and its blocking handlers wait: raise that limit");
+      };
     const std::shared_ptr<std::atomic<std::size_t>> used{counts, &counts->blocking};
     all[one.name] = {one, counts, std::make_shared<blocking_pool>(system, terms, used)};
   }
@@ -62,7 +67,7 @@ public:
     serving_.link->grant.exchange({});
     understudy::detail::kill_urgently(forget_type(actor_));
     if (const auto in_use = place_.lock())
-      in_use->request_stop();
+      in_use->abandon();
   }
 
   void handle(const mail::timed_work& what, std::uint32_t version) override {
@@ -85,6 +90,8 @@ public:
     post_from_outside(forget_type(actor_), actor_task{[&to = serving_] { to.on_grant(); }});
     return true;
   }
+
+  [[nodiscard]] bool waits_in_vain() const override { return kind_.pool->is_clogged(); }
 
   [[nodiscard]] handler_times times(instant now) const override {
     return serving_.link->clock.read(now);

@@ -63,7 +63,7 @@ private:
 class thread_grant {
 public:
   struct thread {
-    std::function<void(std::function<void()>)> run = {}; ///< throws if no thread can start
+    std::function<void(std::function<void()>)> run = {};
     std::stop_token stop = {};
   };
 

@@ -37,7 +37,8 @@ template <class M> inline constexpr letter_port_opener letter_port_for<M, true> 
 namespace understudy::structures {
 
 /// Identifies a message to one name in all retries, with 1 to 256 bytes. A repetition never runs.
-/// It waits for the first message, or gets its stored reply or refusal.
+/// It waits for the first message, or gets its stored reply or refusal. Another message with the
+/// same key fails with `sequence_reused`.
 using idempotency_key = std::optional<std::string_view>;
 
 namespace detail {
@@ -55,7 +56,7 @@ sender_for(caf::actor_system& system, const caller<mailboxes>& from);
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key = {});
 
-/// See `name_reader::add`. `then` runs in the sender's thread, unless `what` is an error.
+/// See `name_reader::add`. `then` runs in the reader's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
                               const std::stop_token& stop, result_taker<name_reply> then);
 
@@ -87,7 +88,7 @@ template <class K, class M>
   if (key && key->empty())
     return fail(errc::rejected, "the idempotency key is empty");
   try {
-    return letter_to<K>(name, what, std::max(delay, interval{0}));
+    return encode_letter<K>(name, what, std::max(delay, interval{0}), wire::item_order::sorted);
   } catch (const std::exception& e) {
     return fail(errc::rejected, std::string{"the message cannot be encoded: "} + e.what());
   }
@@ -102,10 +103,12 @@ try_query(std::string_view name, const Q& what, const read_options& how = {},
     name_query made{.to = mail::address_of<K>(name),
                     .asked
                     = {encode_kind_query<K>(what), how.consistency, how.at_least, how.age_max},
-                    .answer = understudy::detail::answer_from_state<K>,
+                    .answer = understudy::detail::open_state<K>,
                     .wait = wait};
     if (known)
-      made.known = digest_of(wire::encode_layered(*known, {version_of<K>, version_of<K>}).view());
+      made.known = {digest_of(
+          wire::encode_layered(*known, {version_of<K>, version_of<K>, wire::item_order::sorted})
+              .view())};
     return made;
   } catch (const std::exception& e) {
     return fail(errc::rejected, std::string{"the query cannot be encoded: "} + e.what());
@@ -230,7 +233,8 @@ public:
   }
 
   /// Returns the reply to a query as soon as it differs from `known`. Fails with `timed_out` after
-  /// `limit`, and with `stopped` after a request to `stop`.
+  /// `limit`, and with `stopped` after a request to `stop`. Fails with `no_leader` or `stale` a few
+  /// seconds after its node has stopped following the cluster.
   template <actor_kind K, query_of<K> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>>
   wait_for_change(std::string_view name, const Q& what, const typename Q::reply& known,

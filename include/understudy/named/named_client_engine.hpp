@@ -4,6 +4,7 @@
 /// \file
 /// Runs the `mail::sender` and the `name_reader` of a node or client, and offers them to actors.
 
+#include <understudy/api/own_threads.hpp>
 #include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/fresh_seed.hpp>
@@ -16,6 +17,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <concepts>
 #include <exception>
 #include <functional>
 #include <future>
@@ -41,11 +43,10 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.sender"; }
 
   mail::sender sender{*this, holder_id{understudy::detail::fresh_seed() | 1}};
-  name_reader reads{*this};
 
 private:
   instant step(instant now) override {
-    const auto wake = std::min(sender.step(now), reads.step(now));
+    const auto wake = sender.step(now);
     while (!waiting_.empty() && sender.has_ended(waiting_.front().first)) {
       waiting_.front().second();
       waiting_.erase(waiting_.begin());
@@ -56,31 +57,50 @@ private:
   std::vector<std::pair<ticket, std::function<void()>>> waiting_;
 };
 
-/// Thread-safe. The actor ends with this object, which each open call keeps.
+/// Runs queries and their callbacks, which must not delay the messages.
+class reader_actor final : public driving_actor<mail::call_driver> {
+public:
+  using driving_actor::driving_actor;
+
+  [[nodiscard]] const char* name() const override { return "understudy.reader"; }
+
+  name_reader reads{*this};
+
+private:
+  instant step(instant now) override { return reads.step(now); }
+};
+
+/// Thread-safe. Both actors end with this object, which each open call keeps.
 class shared_sender : public std::enable_shared_from_this<shared_sender> {
 public:
   /// Time that a leave grants to open messages.
   static constexpr interval leave_limit = std::chrono::seconds{2};
 
   shared_sender(caf::actor_system& in, const mail_source& from)
-      : system{in}, source{from.id()}, actor_{in.spawn<sender_actor, caf::detached>(from)} {}
+      : system{in}, source{from.id()},
+        sender_{understudy::detail::spawn_in_thread<sender_actor>(in, from)},
+        reader_{understudy::detail::spawn_in_thread<reader_actor>(in, from)} {}
   shared_sender(const shared_sender&) = delete;
   shared_sender& operator=(const shared_sender&) = delete;
-  ~shared_sender() { kill(actor_); }
+  ~shared_sender() {
+    kill(sender_);
+    kill(reader_);
+  }
 
-  /// Calls `task(sender_actor&)` in that actor.
-  template <class Task> void post(Task task) const {
-    auto* const in = caf::actor_cast<sender_actor*>(actor_);
-    post_from_outside(forget_type(actor_),
+  /// Calls `task(Actor&)` in that actor.
+  template <class Actor, class Task> void post(Task task) const {
+    const auto& to = std::same_as<Actor, sender_actor> ? sender_ : reader_;
+    auto* const in = caf::actor_cast<Actor*>(to);
+    post_from_outside(forget_type(to),
                       actor_task{[in, task = std::move(task)]() mutable { task(*in); }});
   }
 
-  /// Returns `mail::sender::index`. Call it only in that actor.
+  /// Returns `mail::sender::index`. Call it only in the `sender_actor`.
   [[nodiscard]] log_index index() const {
-    return caf::actor_cast<sender_actor*>(actor_)->sender.index();
+    return caf::actor_cast<sender_actor*>(sender_)->sender.index();
   }
 
-  /// Returns `then` for that actor, where an exception must not cost the calls of other callers.
+  /// Returns `then` for either actor, where an exception must not cost the calls of other callers.
   template <class T> [[nodiscard]] auto guarded(result_taker<T> then) {
     return [kept = shared_from_this(), then = std::move(then)](expected<T> got) {
       try {
@@ -96,12 +116,14 @@ public:
   std::function<void(interval)> leave_task = [this](interval limit) {
     const auto ended = std::make_shared<std::promise<void>>();
     const auto end = ended->get_future();
-    post([ended](sender_actor& in) { in.after_open([ended] { ended->set_value(); }); });
+    post<sender_actor>(
+        [ended](sender_actor& in) { in.after_open([ended] { ended->set_value(); }); });
     end.wait_for(limit);
   };
 
 private:
-  caf::actor actor_;
+  caf::actor sender_;
+  caf::actor reader_;
 };
 
 UNDERSTUDY_SEAM std::shared_ptr<shared_sender> sender_for(caf::actor_system& system,
@@ -131,8 +153,8 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
                                  interval timeout, result_taker<bytes> then, std::string key) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
-  by.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
-           guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
+  by.post<sender_actor>([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
+                         guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
                   std::move(guarded), std::move(key));
   });
@@ -143,8 +165,8 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   what->timeout = timeout;
-  by.post([asked = std::move(*what), stop, own = by.shared_from_this(),
-           guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
+  by.post<reader_actor>([asked = std::move(*what), stop, own = by.shared_from_this(),
+                         guarded = by.guarded(std::move(then))](reader_actor& in) mutable {
     const auto on_stop
         = std::make_shared<std::optional<std::stop_callback<std::function<void()>>>>();
     const auto number = in.reads.add(
@@ -152,7 +174,7 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
         [on_stop, end = std::move(guarded)](expected<name_reply> got) { end(std::move(got)); });
     if (stop.stop_possible())
       on_stop->emplace(stop, [own, number] {
-        own->post([number](sender_actor& later) { later.reads.cancel(number); });
+        own->post<reader_actor>([number](reader_actor& later) { later.reads.cancel(number); });
       });
   });
 }

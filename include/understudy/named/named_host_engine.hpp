@@ -5,6 +5,7 @@
 /// Runs a `mail::host` as a singleton whose lock is its own lease, which the keeper renews.
 
 #include <understudy/api/node_guests.hpp>
+#include <understudy/api/own_threads.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/named/actor_activation.hpp>
 #include <understudy/named/driving_actor.hpp>
@@ -52,6 +53,15 @@ public:
   // These flags keep the host from joining again: see `host_driver::on_unfit`.
   std::atomic<bool> is_unfit = false;
   std::atomic<bool> has_stalled = false; ///< until the node has applied all committed entries
+  /// While one of them is clogged, the host joins only if there is no other host.
+  std::vector<std::weak_ptr<const blocking_pool>> pools;
+
+  [[nodiscard]] bool has_clogged_pool() const {
+    return std::ranges::any_of(pools, [](const auto& weak) {
+      const auto one = weak.lock();
+      return one && one->is_clogged();
+    });
+  }
 
 private:
   std::mutex mutex_;
@@ -121,6 +131,7 @@ public:
   void on_exit() override {
     host_.reset();
     plan_ = nullptr;
+    stay_ = nullptr;
     driving_actor::on_exit();
   }
 
@@ -166,7 +177,7 @@ private:
     const auto actor
         = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor(
-        [this, tell, to = what.name, number = what.number](const caf::error& why) {
+        [this, tell, to = what.name, number = what.number, stay = stay_](const caf::error& why) {
           tell([=, this] { host_->on_ended(to, number, reason_of(why), clock().now()); });
         });
     return std::make_unique<actor_activation>(actor, kind);
@@ -195,7 +206,8 @@ private:
     } else if (why == unfitness::node_stalls) {
       warn("the node applies no entries, so all names move until it has caught up");
       plan_->admission->has_stalled = true;
-    } else if (source.body->lives) { // a client continues at another node
+    } else if (why == unfitness::machine_stopped
+               && source.body->lives) { // a client continues at another node
       warn("the node's state machine has stopped, so all names move");
       plan_->admission->is_unfit = true;
     }
@@ -203,6 +215,8 @@ private:
 
   std::shared_ptr<const host_plan> plan_;
   singleton_lease lease_;
+  /// Each named actor has a copy until its end, which follows that of its blocking handler.
+  std::shared_ptr<const void> stay_ = source.body->guests->begin_stay();
   std::optional<mail::host> host_;
 };
 
@@ -301,8 +315,19 @@ inline void send_host_call(const mail_source& at, std::uint32_t version,
     own.take_result(
         got.map([](const auto& one) { return lease_reply{one.value, false, one.receipt.index}; }));
   };
-  mail::submit_lease_call(
-      call, version, [&](const auto& what) { own.call<mailboxes>(what, call.deadline, take); });
+  const auto send = [=] {
+    mail::submit_lease_call(
+        call, version, [&](const auto& what) { own.call<mailboxes>(what, call.deadline, take); });
+  };
+  if (!joins || !admission->has_clogged_pool())
+    return send();
+  // A passing error makes the host ask again within a second.
+  own.call<mailboxes>(mail::get_usage{}, call.deadline,
+                      [=](const expected<answered<mail::usage>>& got) {
+                        if (got && got->value.hosts == 0)
+                          return send();
+                        own.take_result(fail(errc::busy, "abandoned handlers fill a pool"));
+                      });
 }
 
 } // namespace detail
@@ -320,12 +345,15 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
     return tl::unexpected{std::move(terms.error())};
   terms->origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
   terms->threads = std::max<std::size_t>(terms->threads, std::thread::hardware_concurrency());
+  const auto warn = host_log(options.log, from.body());
   const auto plan
       = std::make_shared<const host_plan>(host_plan{{from.body().shared_from_this(), from.route()},
-                                                    serve_kinds(system, kinds, true),
+                                                    serve_kinds(system, kinds, true, warn),
                                                     std::move(*terms),
-                                                    host_log(options.log, from.body()),
+                                                    warn,
                                                     service.debug});
+  for (const auto& [name, one] : plan->kinds)
+    plan->admission->pools.push_back(one.pool);
   guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{
       plan->admission, &plan->admission->obstacle});
   singleton_lock lock{
@@ -333,7 +361,7 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
       std::bind_front(send_host_call, plan->source, kinds.front().version, plan->admission),
       host_lapse_limit, plan->lapses};
   const auto spawn = [&system, plan](singleton_lease lease) {
-    return system.spawn<host_actor, caf::detached>(plan, std::move(lease));
+    return understudy::detail::spawn_in_thread<host_actor>(system, plan, std::move(lease));
   };
   const auto stop_limit = plan->terms.stop_limit + 1s;
   auto part = run_singleton(system, from.body(), {stop_limit, 100ms, 5s}, std::move(lock),

@@ -271,8 +271,17 @@ public:
 
   [[nodiscard]] std::string_view name() const { return mail::name_in(own_->link->name); }
 
-  /// Returns the id of the open message, or 0. All its attempts have this id, and no other message.
+  /// Returns the id of the open message, or 0. All its attempts have this id, and no other message
+  /// of this cluster.
   [[nodiscard]] mail::message_number message_id() const { return own_->current.id; }
+
+  /// Returns the idempotency key for the calls that the open message makes to other services, with
+  /// at most 37 characters. All its attempts have this key, and no other message of any cluster.
+  ///
+  /// A message that was accepted before version 4 of `mailboxes` has its decimal id as its key.
+  [[nodiscard]] std::string message_key() const {
+    return mail::key_of(own_->current.salt, own_->current.id);
+  }
 
   /// Returns a number that rises whenever the name moves, for resources that refuse a lower token.
   [[nodiscard]] fencing_token token() const { return own_->link->token; }

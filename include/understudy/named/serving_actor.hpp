@@ -43,6 +43,7 @@ namespace understudy::structures::detail {
 /// All fields are empty between two messages.
 struct open_message {
   mail::message_number id = {};
+  std::uint64_t salt = 0;
   interval age{0};
   std::uint64_t tries = 0;
   bool is_on_trial = false; ///< until its handler has returned
@@ -70,7 +71,7 @@ public:
 
   void begin(const mail::timed_work& what) {
     link->clock.enter(self->clock().now());
-    current = {what.id, what.age, what.failures + what.deferrals + 1, what.is_suspect};
+    current = {what.id, what.salt, what.age, what.failures + what.deferrals + 1, what.is_suspect};
     effects = mail::timed_result{{what.of}};
     deliver(what.body);
   }
@@ -300,17 +301,11 @@ private:
       return false;
     state_->current.stop = thread->stop;
     link->clock.begin(clock().now());
-    try {
-      thread->run([this, own = forget_type(ctrl())] {
-        post_from_outside(own, run_blocked());
-        schedule_again();
-      });
-      return true;
-    } catch (const std::exception& e) {
-      const auto why = as_caf_error({errc::rejected, std::string{"it got no thread: "} + e.what()});
-      post_from_outside(forget_type(ctrl()), actor_task{[this, why] { quit(why); }});
-      return false;
-    }
+    thread->run([this, own = forget_type(ctrl())] {
+      post_from_outside(own, run_blocked());
+      schedule_again();
+    });
+    return true;
   }
 
   /// Returns the task that ends the message.

@@ -24,7 +24,8 @@ namespace understudy {
 /// A watcher receives the commands of all callers. So the gate refuses watchers, unless `check`
 /// also takes a `wire::watch_request`.
 ///
-/// In a combined machine, `T` is `addressed<Tag, R>` for the request `R` of a member.
+/// In a combined machine, `T` is `addressed<Tag, R>` for the request `R` of a member. The gate of a
+/// host's node also checks each command that a named actor submits.
 template <state_machine M, class Check> class call_gate : public basic_part {
 public:
   using peer_messages = type_list<requests>;
@@ -68,7 +69,8 @@ private:
   /// Requests about sessions always pass.
   [[nodiscard]] expected<void> judge(const request_body& body, instant now) {
     if (const auto* written = std::get_if<command>(&body))
-      return judge_one_of(typename M::commands{}, written->body, "command", now);
+      return judge_one_of(typename M::commands{}, written->body, "command", now)
+          .map_error(detail::as_lasting);
     const auto* asked = std::get_if<query>(&body);
     if (!asked)
       return {};

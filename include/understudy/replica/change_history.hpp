@@ -23,8 +23,8 @@ namespace understudy {
 /// Keeps the newest changes of a replica, for watchers.
 ///
 /// The raft log cannot serve them: it also has duplicates and refused commands, and no replies.
-/// Changes are encoded once, in blocks. A reply to a watcher is a copy of whole blocks. A large
-/// change has its own block, and travels in parts.
+/// Changes are encoded once, in blocks. A reply to a watcher is a copy of whole blocks. The
+/// changes of a large entry have their own block, and travel in parts.
 class change_history {
 public:
   /// Keeps about `bytes_max`, and at least one block. With 0 it keeps nothing. It grows by up to
@@ -40,20 +40,18 @@ public:
 
   /// Adds `change`, with `body` in place of its own. So the caller need not copy the body into it.
   void add(const applied_command& change, const bytes& body) {
-    if (bytes_max_ == 0)
-      return;
-    const bool is_large = body.size() + change.reply.size() > block_bytes;
-    if (is_large)
-      close_block();
-    // The bytes of `applied_command::serialize`, with fewer checks for space.
-    open_->write_numbers(change.index.value, std::int64_t{change.stamp.since_founding.count()},
-                         change.session.value, change.number.value);
-    wire::save(*open_, body);
-    wire::save(*open_, change.reply);
-    open_->write_numbers(static_cast<std::uint8_t>(change.cause));
-    newest_ = change.index;
-    if (open_->size() >= block_bytes)
-      close_block(is_large);
+    add_entry(body.size() + change.reply.size(), [&] { write(change, body); });
+  }
+
+  /// Adds all changes of one entry. A watcher continues only at an index, so they share a block.
+  void add(std::span<const applied_command> changes) {
+    std::size_t size = 0;
+    for (const auto& one : changes)
+      size += one.body.size() + one.reply.size();
+    add_entry(size, [&] {
+      for (const auto& one : changes)
+        write(one, one.body);
+    });
   }
 
   /// Drops all changes, because a snapshot has replaced the state up to `through`.
@@ -107,10 +105,31 @@ private:
   struct block {
     log_index last = {};
     std::vector<std::byte> changes = {};
-    std::optional<std::uint64_t> large_digest = {}; ///< set if the block is one large change
+    std::optional<std::uint64_t> large_digest = {}; ///< set if the block is one large entry
 
     [[nodiscard]] std::size_t weight_bytes() const { return changes.capacity() + 64; }
   };
+
+  template <class Write> void add_entry(std::size_t size, Write write_changes) {
+    if (bytes_max_ == 0)
+      return;
+    const bool is_large = size > block_bytes;
+    if (is_large)
+      close_block();
+    write_changes();
+    if (open_->size() >= block_bytes)
+      close_block(is_large);
+  }
+
+  /// Writes the bytes of `applied_command::serialize`, with fewer checks for space.
+  void write(const applied_command& change, const bytes& body) {
+    open_->write_numbers(change.index.value, std::int64_t{change.stamp.since_founding.count()},
+                         change.session.value, change.number.value);
+    wire::save(*open_, body);
+    wire::save(*open_, change.reply);
+    open_->write_numbers(static_cast<std::uint8_t>(change.cause));
+    newest_ = change.index;
+  }
 
   void close_block(bool is_large = false) {
     const auto written = open_->flush();

@@ -28,7 +28,6 @@
 #include <understudy/replica/waiting_queries.hpp>
 #include <understudy/storage/image_stream.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -281,12 +280,8 @@ private:
     if (what.answer)
       return sessions_.conclude(std::move(what), c, e.stamp);
     auto reply = run(c, e);
-    auto report = machine_->take_report();
-    // A new build may reword the reason for a refusal. Only a member's command that carries other
-    // commands has a report, and its reply contains such reasons.
-    const bool has_reasons
-        = !reply || (!report.empty() && wire::split_address(c.body).member != wire::whole_machine);
-    digests_.add(has_reasons ? what.digest : digest_of(reply->view(), what.digest));
+    auto carried = machine_->take_carried();
+    digests_.add(digest_with(reply, carried, what.digest));
     if (!reply && reply.error().code == errc::rejected)
       return sessions_.record_refusal(what, c, e.stamp, reply.error().detail);
     if (!reply) {
@@ -294,14 +289,30 @@ private:
       return reply;
     }
     applied_command change{e.index, e.stamp, c.session, c.number, {}, std::move(*reply)};
-    if (report.empty()) {
-      publish(change, c.body);
-    } else {
+    if (carried) {
+      publish_carrier(change, c.body, *carried);
+    } else if (auto report = machine_->take_report(); !report.empty()) {
       applied_command reported{e.index, e.stamp, c.session, c.number, {}, std::move(report)};
-      publish(reported, wire::reported_command(c.body));
+      publish(reported, c.body);
+    } else {
+      publish(change, c.body);
     }
     const auto& stored = sessions_.record(what, c, e.stamp, std::move(change.reply), e.index);
     return answers_ ? stored.result() : bytes{};
+  }
+
+  /// Adds the results of a command to its `digest`. Leaves out the reasons of refusals, because a
+  /// new build may reword them.
+  [[nodiscard]] std::uint64_t digest_with(const expected<bytes>& reply,
+                                          const std::optional<carried_commands>& carried,
+                                          std::uint64_t digest) const {
+    if (!reply || (carried && sessions_.protocol() < carried_digests_since))
+      return digest;
+    if (!carried)
+      return digest_of(reply->view(), digest);
+    for (const auto& one : carried->applied)
+      digest = digest_of(one.reply.view(), digest);
+    return digest_of(carried->verdicts.view(), digest);
   }
 
   expected<bytes> carry_out(const configuration_ptr& c, const entry& e, outbox& out) {
@@ -391,6 +402,24 @@ private:
 
   void publish(applied_command& change, const bytes& body) {
     feed_.history().add(change, body);
+    tell_application(change, body);
+  }
+
+  /// Publishes each carried command as a change of its own, and then their carrier.
+  void publish_carrier(const applied_command& carrier, const bytes& body,
+                       const carried_commands& carried) {
+    std::vector all(carried.applied.size() + 1, carrier);
+    for (auto next = all.begin(); const auto& one : carried.applied) {
+      next->body = one.body;
+      (next++)->reply = one.report.empty() ? one.reply : one.report;
+    }
+    all.back().body = body;
+    feed_.history().add(all);
+    for (auto& one : all)
+      tell_application(one, one.body);
+  }
+
+  void tell_application(applied_command& change, const bytes& body) {
     if (!on_applied_)
       return;
     // The application may keep the change, which would keep whole frames and blocks without copies.

@@ -281,6 +281,9 @@ public:
   /// Returns the settings of the newest applied configuration.
   [[nodiscard]] const settings& rules() const { return rules_; }
 
+  /// Returns the protocol version of the newest applied configuration.
+  [[nodiscard]] std::uint32_t protocol() const { return protocol_; }
+
   template <class Archive> void save(Archive& archive) const {
     std::vector<session_id> ids;
     ids.reserve(sessions_.size());

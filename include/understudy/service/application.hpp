@@ -7,6 +7,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/start.hpp>
+#include <understudy/core/tools/thread_room.hpp>
 #include <understudy/json/service_description.hpp>
 #include <understudy/observe/metric.hpp>
 
@@ -36,7 +37,7 @@ public:
   /// Asks the threads to stop. Another thread calls `then` when all have ended. Call it once, and
   /// after the end of the actors, which may use the kept object.
   void stop(std::function<void()> then) {
-    joiner_ = std::jthread{[this, then = std::move(then)] {
+    joiner_ = start_or_run([this, then = std::move(then)] {
       for (auto& one : list_())
         one.request_stop();
       for (auto& one : list_())
@@ -44,7 +45,7 @@ public:
           one.join();
       have_ended_ = true;
       then();
-    }};
+    });
   }
 
   [[nodiscard]] bool have_ended() const { return have_ended_; }

@@ -4,6 +4,7 @@
 /// \file
 /// Calls the application's function, and stops the actors and threads that it has started.
 
+#include <understudy/api/node_guests.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/service/application.hpp>
 #include <understudy/service/main_thread.hpp>
@@ -48,14 +49,24 @@ public:
     stop_threads(std::max<interval>(until - main_thread::clock::now(), join_time));
   }
 
-  /// Destroys the kept objects, the newest first. That waits for each kept thread.
+  /// Destroys the kept objects, the newest first. That waits for each kept thread, and for the
+  /// handlers of named actors.
   void release_kept() {
+    const bool has_late_handler = !await_handlers(handler_time);
+    if (has_late_handler)
+      main_.log.line(level::warning, "thread_still_runs",
+                     {{"detail", "a handler of a named actor has outlasted its node"}});
     const auto release = [this] {
+      while (!await_handlers(handler_time)) {
+      }
       while (!run_.kept.empty())
         run_.kept.pop_back();
     };
     if (std::exchange(has_late_thread_, false))
       main_.finish_or_exit(release, "a kept thread still runs; let it check its stop token",
+                           exit_code::undone);
+    else if (has_late_handler)
+      main_.finish_or_exit(release, "a blocking handler still runs; let it check its stop token",
                            exit_code::undone);
     else
       release();
@@ -66,6 +77,18 @@ public:
 private:
   /// Minimum wait for kept threads, if the actors have used all of their common time.
   static constexpr interval join_time = std::chrono::milliseconds{100};
+
+  /// Time for the handlers of a stopped host to follow their stop tokens.
+  static constexpr interval handler_time = std::chrono::seconds{1};
+
+  /// Stops all hosts of named actors. Returns true if their actors end within `limit`.
+  [[nodiscard]] bool await_handlers(interval limit) const {
+    if (!run_.body)
+      return true;
+    for (const auto& one : run_.body->guests->stoppers())
+      one.stop({});
+    return run_.body->guests->await_departure(limit);
+  }
 
   /// Returns false if the application's function throws.
   bool call(const understudy::detail::application& what) {

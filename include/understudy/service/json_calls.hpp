@@ -6,6 +6,7 @@
 
 #include <understudy/core/passing_refusal.hpp>
 #include <understudy/http/call_parameters.hpp>
+#include <understudy/http/entity_tags.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/io_loop.hpp>
 #include <understudy/http/receipt_headers.hpp>
@@ -24,6 +25,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace understudy::web::detail {
 
@@ -77,7 +79,8 @@ public:
          [to = std::move(to), how,
           reply = std::move(reply)](const expected<understudy::reply>& got) {
            // The session has stored the refusal, so it holds for all attempts with this number.
-           if (!got && understudy::detail::reports_full_mailbox(got.error().detail))
+           if (!got && got.error().code == errc::overloaded
+               && understudy::detail::reports_full_mailbox(got.error().detail))
              return reply(error_answer(got.error()));
            if (!got)
              return reply(to.refusal(got.error()));
@@ -138,7 +141,8 @@ private:
     [[nodiscard]] http_answer refusal(failure why) const {
       if (why.code == errc::version_not_in_use && !newest_field.empty())
         why.detail = "'" + newest_field + "' is an added field: " + why.detail;
-      if (why.detail.ends_with("submit raise_version")) // a stored reply cannot change its text
+      // A stored reply cannot change its text.
+      if (why.code == errc::version_not_in_use && why.detail.ends_with("submit raise_version"))
         why.detail += " with nodectl raise-kinds";
       return error_answer(why, is_retry);
     }
@@ -177,18 +181,18 @@ private:
                         in_loop<understudy::reply>(std::move(then)));
   }
 
-  /// Replies with 304 if the tag of the reply is still that of `If-None-Match` after `wait`.
+  /// Replies with 304 if the tag of the reply is still in `If-None-Match` after `wait`.
   void ask(const catalog_entry& entry, std::string address, const http_request& asked,
            call_parameters& parameters, http_reply reply) {
     const auto how = parameters.freshness();
     const auto limit = parameters.limit();
     const auto wait = parameters.pause("wait", wait_max);
-    const auto known = parameters.take(known_tag(asked));
+    const auto known = parameters.take(known_tags(asked));
     const auto made = parameters.take(entry.encode(asked.body));
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
     std::stop_token hung_up;
-    if (known) {
+    if (!known.empty()) {
       std::stop_source source;
       hung_up = source.get_token();
       asked.on_hang_up = [source]() mutable { source.request_stop(); };
@@ -207,16 +211,18 @@ private:
                        in_loop<understudy::detail::name_reply>(std::move(then)));
   }
 
-  /// Reads `If-None-Match`. A proxy that compresses responses marks their tags as weak.
-  [[nodiscard]] static expected<std::optional<std::uint64_t>> known_tag(const http_request& asked) {
-    auto text = asked.header("If-None-Match").value_or("");
-    if (text.empty())
-      return {};
-    text.erase(0, text.starts_with("W/") ? 2 : 0);
-    std::erase(text, '"');
-    if (const auto tag = parse_number<std::uint64_t>(text))
-      return tag;
-    return bad_parameter("the header If-None-Match must be the ETag of one earlier response");
+  /// Reads `If-None-Match`. A single tag may lack its quotes. Foreign tags in a list match nothing.
+  [[nodiscard]] static expected<std::vector<std::uint64_t>> known_tags(const http_request& asked) {
+    const auto list = joined_header(asked, "If-None-Match").value_or("");
+    auto bare = list.substr(list.starts_with("W/") ? 2 : 0);
+    std::erase(bare, '"');
+    std::vector<std::uint64_t> all;
+    for (const auto& one : entity_tags_in(list).value_or(std::vector{entity_tag{bare}}))
+      if (const auto tag = parse_number<std::uint64_t>(std::string{one.text}))
+        all.push_back(*tag);
+    if (all.empty() && !list.empty())
+      return bad_parameter("the header If-None-Match must have the ETag of an earlier response");
+    return all;
   }
 
   static void require_repeatable(const converted_value& made, call_parameters& parameters) {

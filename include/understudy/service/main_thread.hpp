@@ -6,6 +6,7 @@
 
 #include <understudy/admin/event_log.hpp>
 #include <understudy/admin/exit_code.hpp>
+#include <understudy/core/tools/thread_room.hpp>
 #include <understudy/service/any_node.hpp>
 #include <understudy/service/service_manager.hpp>
 #include <understudy/service/wake_up.hpp>
@@ -36,10 +37,10 @@ public:
   /// Runs `task` in a separate thread, and ends the process if that takes too long.
   void finish_or_exit(const std::function<void()>& task, const std::string& why, exit_code status) {
     std::atomic<bool> is_done = false;
-    const std::jthread waiter{[&] {
+    const auto waiter = understudy::detail::start_or_run([&] {
       task();
       raiser_of(is_done)();
-    }};
+    });
     if (!wait_until([&] { return is_done.load(); }, end_limit))
       stop_at_once(why, status);
   }

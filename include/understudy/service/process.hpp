@@ -361,13 +361,13 @@ private:
       return;
     main_.manager.extend(lead + leave_limit + 2 * stop_limit);
     std::atomic<bool> is_done = false;
-    const std::jthread waiter{[&, until = clock::now() + lead] {
+    const auto waiter = understudy::detail::start_or_run([&, until = clock::now() + lead] {
       for (const auto& one : all)
         one.stop({});
       for (const auto& one : all)
         one.stop(until - clock::now());
       main_.raiser_of(is_done)();
-    }};
+    });
     main_.wait_until([&] { return is_done.load(); }, lead + stop_limit);
   }
 

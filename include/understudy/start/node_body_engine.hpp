@@ -89,7 +89,7 @@ inline void after_endings(caf::actor_system& system, open_endings& endings, inte
   const auto closed = endings.all_closed();
   if (closed.wait_for(interval{0}) == std::future_status::ready)
     return then();
-  spawn_function(system, true, [closed, limit, then = std::move(then)](caf::event_based_actor*) {
+  run_in_thread(system, [closed, limit, then = std::move(then)] {
     closed.wait_for(std::min(limit, endings_limit));
     then();
   });

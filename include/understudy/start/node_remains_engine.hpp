@@ -9,6 +9,7 @@
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/node_body.hpp>
+#include <understudy/api/own_threads.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/raft/core.hpp>
 #include <understudy/recovery/backup.hpp>
@@ -38,7 +39,7 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
     auto found = std::make_shared<unread_remains>(remains_of(core, self));
     found->known.service = service;
     found->known.taken = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
-    system->spawn<caf::detached>([slot, finish, found = std::move(found)](caf::event_based_actor*) {
+    run_in_thread(*system, [slot, finish, found = std::move(found)] {
       slot->answer(std::invoke(finish, std::exchange(*found, {})));
     });
   };
@@ -118,7 +119,7 @@ UNDERSTUDY_SEAM std::future<expected<remains>> node_body::backup(interval limit,
       failure{errc::stopped, "the node is stopped"}, std::move(then));
   auto result = slot->future();
   if (!newest()->shared->closed)
-    system.spawn<caf::detached>([slot = slot, self = shared_from_this(), limit]() mutable {
+    detail::run_in_thread(system, [slot = slot, self = shared_from_this(), limit]() mutable {
       std::exchange(slot, nullptr)
           ->answer(detail::backup_taker{*std::exchange(self, nullptr), limit}.take());
     });

@@ -129,7 +129,7 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
     const auto added = pass_on(one, to);
     if (!added) {
       *replies_ = wire::watch_reader{one.index};
-      if (count > 0)
+      if (count > 0 && one.index != batch->front().index) // an entry arrives whole or not at all
         return count;
       return fail(added.error().code,
                   "index " + std::to_string(one.index.value) + ": " + added.error().detail);

@@ -44,12 +44,13 @@ public:
                              raise_version, set_limits, mail::finish_timed, mail::introduce,
                              mail::report_end, erase_names, mail::send_keyed,
                              mail::finish_submitting, set_key_limits, mail::claim>;
-  using queries = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
-                                      get_usage, mail::take_timed, list_names, list_oldest,
-                                      describe_name, get_key_usage, mail::read_changes>;
+  using queries
+      = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
+                            get_usage, mail::take_timed, list_names, list_oldest, describe_name,
+                            get_key_usage, mail::read_changes, mail::take_full>;
   using carrier = mail::finish_submitting;
 
-  static constexpr structure_version machine_version{3};
+  static constexpr structure_version machine_version{4};
   using structure_for_strings = mailboxes; ///< every service describes that type
 
   void use_version(std::uint32_t version);
@@ -81,6 +82,7 @@ public:
                                const understudy::detail::carried_applier& apply_carried);
   [[nodiscard]] mail::take::reply query(const mail::take& q) const;
   [[nodiscard]] mail::take_timed::reply query(const mail::take_timed& q, const read_at& at) const;
+  [[nodiscard]] mail::take_full::reply query(const mail::take_full& q, const read_at& at) const;
 
   // -- operators ----------------------------------------------------------------------------------
 

@@ -6,6 +6,7 @@
 
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/own_threads.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/protocol/dial_plan.hpp>
@@ -28,31 +29,31 @@ namespace understudy::detail {
 /// Connects to a node, and gives up when the node `of` stops. The exchange receives a `dial_ended`.
 inline void begin_dialing(caf::io::broker& exchange, const protocol::dial_plan::call& what,
                           interval limit, std::shared_ptr<const node_context> of) {
-  exchange.system().spawn<caf::detached>([to = forget_type(exchange.ctrl()), what, limit,
-                                          of = std::move(of)](caf::event_based_actor*) {
-    auto result
-        = std::make_shared<dial_result>(dial(what.at.host, what.at.port, limit, &of->closed));
-    post_from_outside(to, exchange_news{dial_ended{what.to, std::move(result)}});
-  });
+  run_in_thread(
+      exchange.system(), [to = forget_type(exchange.ctrl()), what, limit, of = std::move(of)] {
+        auto result
+            = std::make_shared<dial_result>(dial(what.at.host, what.at.port, limit, &of->closed));
+        post_from_outside(to, exchange_news{dial_ended{what.to, std::move(result)}});
+      });
 }
 
 /// Resolves the name of a seed, and gives up when the node `of` stops. The exchange receives a
 /// `lookup_ended`.
 inline void begin_looking_up(caf::io::broker& exchange, const protocol::endpoint& name,
                              std::shared_ptr<const node_context> of) {
-  exchange.system().spawn<caf::detached>(
-      [to = forget_type(exchange.ctrl()), name, of = std::move(of)](caf::event_based_actor*) {
-        post_from_outside(
-            to, exchange_news{lookup_ended{name, look_up(name.host, of ? &of->closed : nullptr)}});
-      });
+  run_in_thread(exchange.system(), [to = forget_type(exchange.ctrl()), name, of = std::move(of)] {
+    post_from_outside(
+        to, exchange_news{lookup_ended{name, look_up(name.host, of ? &of->closed : nullptr)}});
+  });
 }
 
 /// Gives the peers `linger_limit` to take the data that is still to be written to `sockets`.
 inline void begin_lingering(caf::io::broker& exchange, std::vector<descriptor> sockets) {
   if (!sockets.empty())
-    exchange.system().spawn<caf::detached>(
-        [all = std::make_shared<std::vector<descriptor>>(std::move(sockets))](
-            caf::event_based_actor*) { shut_down_after(linger_limit, *all); });
+    run_in_thread(exchange.system(),
+                  [all = std::make_shared<std::vector<descriptor>>(std::move(sockets))] {
+                    shut_down_after(linger_limit, *all);
+                  });
 }
 
 /// Stores the node's records of other members' starts. Threads write one at a time, and older
@@ -65,10 +66,10 @@ public:
 
   void begin(caf::io::broker& exchange, bytes records) {
     if (file_->store)
-      exchange.system().spawn<caf::detached>(
-          [to = file_, number = ++begun_, records = std::move(records)](caf::event_based_actor*) {
-            to->write(number, records);
-          });
+      run_in_thread(exchange.system(),
+                    [to = file_, number = ++begun_, records = std::move(records)] {
+                      to->write(number, records);
+                    });
   }
 
   /// Stores the last records in the calling thread. No earlier call writes after that.

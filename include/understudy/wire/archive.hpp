@@ -68,10 +68,17 @@ struct too_deep : malformed {
 template <class T>
 concept number = std::is_arithmetic_v<T> && !std::same_as<T, long double>;
 
+/// The order in which an archive writes the items of an unordered container.
+enum class item_order : std::uint8_t {
+  of_container,
+  sorted, ///< equal values get equal bytes
+};
+
 /// Selects the fields that `added_in` marks, by the version of the state machine. Default: all.
 struct field_versions {
   std::uint32_t used = std::numeric_limits<std::uint32_t>::max();  ///< newest version in the data
   std::uint32_t known = std::numeric_limits<std::uint32_t>::max(); ///< the build's newest version
+  item_order order = item_order::of_container;
 
   /// Returns true if the data has the fields of `version`. Throws if the build lacks that version,
   /// because such fields would never be stored.
@@ -122,6 +129,8 @@ public:
     skipped_ = true;
     return later_ ? later_->archive_for(version) : nullptr;
   }
+
+  [[nodiscard]] item_order order() const { return versions_.order; }
 
   /// Returns true if a value had fields that are not in this archive.
   [[nodiscard]] bool skipped_fields() const { return skipped_; }

@@ -19,8 +19,11 @@
 #include <deque>
 #include <list>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
+#include <string_view>
+#include <type_traits>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -96,6 +99,32 @@ template <class Items> void load_map(input_archive& archive, Items& items) {
   }
   if (items.size() != count)
     archive.report_duplicate_key();
+}
+
+/// Returns the value by which a key is sorted. Integers and texts get the order of `std::map`.
+template <class Key> [[nodiscard]] auto rank_of(const Key& key) {
+  if constexpr (std::is_integral_v<Key> || std::is_enum_v<Key>) {
+    return key;
+  } else if constexpr (std::same_as<Key, std::string>) {
+    return std::string_view{key};
+  } else {
+    output_archive alone;
+    alone.select({.order = item_order::sorted});
+    alone(key);
+    return std::string{alone.take().text()};
+  }
+}
+
+/// Returns the ranks and the addresses of the items of a map or a set, in ascending order.
+template <class Items, class KeyOf>
+[[nodiscard]] auto sorted_items(const Items& items, KeyOf key_of) {
+  using rank = decltype(detail::rank_of(key_of(*items.begin())));
+  std::vector<std::pair<rank, const typename Items::value_type*>> all;
+  all.reserve(items.size());
+  for (const auto& item : items)
+    all.emplace_back(detail::rank_of(key_of(item)), std::addressof(item));
+  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  return all;
 }
 
 } // namespace detail
@@ -178,7 +207,11 @@ void load(input_archive& archive, std::multiset<K, C, A>& items) {
 
 template <class K, class H, class E, class A>
 void save(output_archive& archive, const std::unordered_set<K, H, E, A>& items) {
-  detail::save_items(archive, items);
+  if (archive.order() != item_order::sorted)
+    return detail::save_items(archive, items);
+  archive.write_size(items.size());
+  for (const auto& one : detail::sorted_items(items, [](const K& key) -> const K& { return key; }))
+    detail::save_element(archive, *one.second);
 }
 template <class K, class H, class E, class A>
 void load(input_archive& archive, std::unordered_set<K, H, E, A>& items) {
@@ -207,7 +240,12 @@ void load(input_archive& archive, std::multimap<K, V, C, A>& items) {
 
 template <class K, class V, class H, class E, class A>
 void save(output_archive& archive, const std::unordered_map<K, V, H, E, A>& items) {
-  detail::save_map(archive, items);
+  if (archive.order() != item_order::sorted)
+    return detail::save_map(archive, items);
+  archive.write_size(items.size());
+  const auto key_of = [](const auto& item) -> const K& { return item.first; };
+  for (const auto& one : detail::sorted_items(items, key_of))
+    detail::save_element(archive, one.second->first, one.second->second);
 }
 template <class K, class V, class H, class E, class A>
 void load(input_archive& archive, std::unordered_map<K, V, H, E, A>& items) {

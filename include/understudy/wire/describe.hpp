@@ -295,7 +295,18 @@ private:
       consists_of<Item>(form::list);
     else
       set_with_copy<T>(form::opaque);
+    if constexpr (has_unique_keys<T>) {
+      current().ignores_order = true;
+      current().is_map = requires { typename T::mapped_type; };
+    }
   }
+
+  /// A map that keeps the order of insertion has neither a comparison nor nodes.
+  template <class T>
+  static constexpr bool has_unique_keys = requires { typename T::insert_return_type; } || requires {
+    typename T::key_compare;
+    requires !requires { typename T::node_type; };
+  };
 
   template <class T> description& set_with_copy(form how) {
     set(how);

@@ -68,7 +68,9 @@ struct description {
   std::optional<enum_codes> codes; ///< if set, `form` and `size` are those of the stored code
   std::list<description> parts;
   const description* enclosing = nullptr;
-  bool recurs = false; ///< it is the `enclosing` of one of its parts
+  bool ignores_order = false; ///< it is a map or a set whose keys are unique
+  bool is_map = false;        ///< `ignores_order`, and each item is a tuple that begins with a key
+  bool recurs = false;        ///< it is the `enclosing` of one of its parts
 
   const std::type_info* type = nullptr;       ///< of a record, container, enum or opaque type
   std::optional<std::uint32_t> class_version; ///< precedes the type's first value in an archive

@@ -10,8 +10,8 @@
 ///
 /// One entry can change several members. Its change then has a report in place of the reply: the
 /// list of each member's commands and results. The report of a transaction ends with the reply to
-/// the combined machine's own command, whose bytes are already in the change. The report of a
-/// carrier has the carried commands with their bytes, and ends with the carrier.
+/// the combined machine's own command, whose bytes are already in the change. A node of release
+/// 0.6.0 reports a carrier too: the carried commands with their bytes, and then the carrier.
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/bytes.hpp>
@@ -69,13 +69,6 @@ struct member_part {
 
 [[nodiscard]] inline bytes encode_report(const std::vector<member_part>& parts) {
   return encode(report_tag[0], report_tag[1], parts);
-}
-
-/// Returns the command that watchers receive with a report. Those of all releases expect a report
-/// only after the address `whole_machine`.
-[[nodiscard]] inline bytes reported_command(const bytes& command) {
-  return split_address(command).member == whole_machine ? command
-                                                        : address_request(whole_machine, {});
 }
 
 /// Returns the parts of a combined machine's change, in the order in which they were applied.

@@ -64,14 +64,14 @@ split_version(std::span<const std::byte> rest) {
 /// Returns the bytes of a request. `known` is the newest version of its state machine.
 template <codable R>
 [[nodiscard]] bytes encode_request(std::size_t tag, const R& what, std::uint32_t known,
-                                   bytes_pool* pool = nullptr) {
+                                   bytes_pool* pool = nullptr, item_order order = {}) {
   output_archive archive;
-  archive.select({1, known});
+  archive.select({1, known, order});
   archive(cereal::make_size_tag(tag), what);
   const std::uint32_t version = archive.skipped_fields() ? oldest_version_for(what) : 1;
   if (version == 1)
     return archive.take(pool);
-  return encode_in({version, known}, cereal::make_size_tag(versioned_tag), version,
+  return encode_in({version, known, order}, cereal::make_size_tag(versioned_tag), version,
                    cereal::make_size_tag(tag), what);
 }
 

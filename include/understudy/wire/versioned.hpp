@@ -116,7 +116,7 @@ template <codable T>
 [[nodiscard]] bytes encode_layered(const T& value, field_versions versions = {},
                                    bytes_pool* pool = nullptr) {
   output_archive archive;
-  archive.select({1, versions.known});
+  archive.select({1, versions.known, versions.order});
   archive(value);
   if (archive.skipped_fields() && versions.used > 1)
     detail::write_layers(archive, detail::value_writer{std::addressof(value)}, versions);

@@ -27,7 +27,7 @@ public:
     if (version > versions_.used)
       return nullptr;
     auto& layer = archives_[version];
-    layer.select({version, versions_.known}, this);
+    layer.select({version, versions_.known, versions_.order}, this);
     return &layer;
   }
 
@@ -72,7 +72,7 @@ private:
 template <class Write> [[nodiscard]] layer_map layers_of(field_versions versions, Write write) {
   layer_writer added{versions};
   output_archive first;
-  first.select({1, versions.known}, &added);
+  first.select({1, versions.known, versions.order}, &added);
   write(first);
   return added.take();
 }

@@ -52,6 +52,7 @@ public:
       began = bench.time();
       return has_thread = true;
     }
+    [[nodiscard]] bool waits_in_vain() const override { return bench.is_clogged; }
     [[nodiscard]] structures::detail::handler_times times(instant) const override {
       return {began, on_thread};
     }
@@ -167,6 +168,9 @@ public:
   bool has_threads = true;     ///< false: no handler begins
   bool returns_at_once = true; ///< false: the handlers hold their threads, so a probe waits
   bool is_probed = false;
+  bool is_clogged = false;      ///< abandoned handlers hold all threads of the pool
+  bool lacks_take_full = false; ///< the node runs release 0.6.0
+  errc gate_error = errc::rejected;
   bool is_stalled = false; ///< no query gets a reply
   int pool_places = 0;
   int oversized = 0; ///< commands
@@ -179,15 +183,19 @@ private:
     const auto as_reply = [this](const bytes& body) { return reply{body, now.index}; };
     if (next_error != errc::none)
       return fail(std::exchange(next_error, errc::none), "from the test");
-    if (const auto* asked = std::get_if<query>(&what))
+    if (const auto* asked = std::get_if<query>(&what)) {
+      const auto newest = encode_query<structures::mailboxes>(mail::take_full{}).text().front();
+      if (lacks_take_full && asked->body.text().front() == newest)
+        return fail(errc::undecodable, "from the test");
       return answer_query(machine, asked->body, {now.index, now.stamp}).map(as_reply);
+    }
     const auto& body = std::get<command>(what).body;
     if (body.size() > std::size_t{1} << 20) {
       ++oversized;
       return fail(errc::too_large, "from the test");
     }
     if (!gate(std::get<command>(what)))
-      return fail(errc::rejected, "from the test");
+      return fail(gate_error, "from the test");
     ++now.index;
     return apply_command(machine, body, now).map(as_reply);
   }

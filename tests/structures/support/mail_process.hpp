@@ -50,6 +50,7 @@ public:
   }
 
   [[nodiscard]] instant now() const { return clock_.local(in_.run->now()); }
+  [[nodiscard]] bool is_old() const { return in_.lacks_version_2; }
   [[nodiscard]] bool is_dead() const { return is_dead_; }
   /// Returns true if its node has long failed all commands, such as after an eviction.
   [[nodiscard]] bool is_cut_off() const { return failing_since_ < now() - std::chrono::seconds{5}; }
@@ -96,7 +97,7 @@ private:
 
     void call(request_body what, interval deadline, taker then) override {
       if (const auto* asked = std::get_if<query>(&what);
-          asked && in_.in_.lacks_version_2 && asked->body.text().front() == timed_tag())
+          asked && in_.in_.lacks_version_2 && is_newer_take(asked->body))
         return in_.after({}, [this, then, token = in_.token_] {
           if (in_.host && in_.token_ == token)
             then(fail(errc::undecodable), in_.now());
@@ -129,8 +130,10 @@ private:
     }
 
   private:
-    static char timed_tag() {
-      return encode_query<structures::mailboxes>(mail::take_timed{}).text().front();
+    static bool is_newer_take(const bytes& asked) {
+      const auto tag = asked.text().front();
+      return tag == encode_query<structures::mailboxes>(mail::take_timed{}).text().front()
+             || tag == encode_query<structures::mailboxes>(mail::take_full{}).text().front();
     }
 
     mail_process& in_;

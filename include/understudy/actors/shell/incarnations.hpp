@@ -11,6 +11,7 @@
 #include <understudy/actors/shell/leave_hooks.hpp>
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/own_threads.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
@@ -25,6 +26,8 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -108,8 +111,8 @@ public:
     lock.unlock();
     if (!continues)
       return finish();
-    system_.spawn<caf::detached>([self = shared_from_this(), what = std::move(*next)](
-                                     caf::event_based_actor*) { self->start_next(what); });
+    detail::run_in_thread(
+        system_, [self = shared_from_this(), what = std::move(*next)] { self->start_next(what); });
   }
 
 private:
@@ -121,7 +124,12 @@ private:
     const bool is_cancelled = ending_.wait_for(lock, pause, [this] { return is_ending_; });
     const auto start = start_; // `finish` may run as soon as the incarnation has started
     lock.unlock();
-    const auto next = is_cancelled ? nullptr : start(what, *this);
+    decltype(start(what, *this)) next;
+    try {
+      next = is_cancelled ? nullptr : start(what, *this);
+    } catch (const std::system_error& e) { // such as without a thread for the event loop
+      log_to_stderr(std::string{"understudy: the node cannot enter again: "} + e.what());
+    }
     if (!next)
       return finish();
     lock.lock();

@@ -77,11 +77,10 @@ private:
 
   void notify(caf::actor_system& system, bool detached, const hook& one, interval limit) {
     if (auto task = one.task.lock()) {
-      spawn_function(system, true,
-                     [all = shared_from_this(), task, limit](caf::event_based_actor*) {
-                       (*task)(limit);
-                       all->count_reply();
-                     });
+      detail::run_in_thread(system, [all = shared_from_this(), task, limit] {
+        (*task)(limit);
+        all->count_reply();
+      });
       return;
     }
     auto who = one.who.lock();

@@ -29,6 +29,7 @@
 #include <understudy/actors/shell/on_loop.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/contact.hpp>
+#include <understudy/api/own_threads.hpp>
 
 #include <utility>
 
@@ -38,13 +39,14 @@ namespace understudy {
 template <class Actor, class... Args>
 [[nodiscard]] any_actor spawn_actor(caf::actor_system& system, bool detached, Args&&... args) {
   if (detached)
-    return forget_type(system.spawn<Actor, caf::detached>(std::forward<Args>(args)...));
+    return forget_type(detail::spawn_in_thread<Actor>(system, std::forward<Args>(args)...));
   return forget_type(system.spawn<Actor>(std::forward<Args>(args)...));
 }
 
 /// Starts a function as an actor in CAF's threads, or in a thread of its own if `detached`.
 template <class Body> void spawn_function(caf::actor_system& system, bool detached, Body body) {
-  if (detached)
+  if (const auto alone = detail::thread_room::lock();
+      detached && detail::thread_room::count_free(1) > 0)
     system.spawn<caf::detached>(std::move(body));
   else
     system.spawn(std::move(body));

@@ -12,12 +12,12 @@
 
 namespace understudy {
 
-/// Counts durations in fixed buckets from 25 µs to 10 s. Not thread-safe.
+/// Counts durations in fixed buckets from 25 µs to an hour. Not thread-safe.
 struct latency_histogram {
   /// The longest duration of each bucket, in seconds.
-  static constexpr std::array bounds{25e-6,  50e-6, 100e-6, 250e-6, 500e-6, 0.001,
-                                     0.0025, 0.005, 0.01,   0.025,  0.05,   0.1,
-                                     0.25,   0.5,   1.0,    2.5,    5.0,    10.0};
+  static constexpr std::array bounds{25e-6, 50e-6, 100e-6, 250e-6, 500e-6, 0.001, 0.0025, 0.005,
+                                     0.01,  0.025, 0.05,   0.1,    0.25,   0.5,   1.0,    2.5,
+                                     5.0,   10.0,  30.0,   60.0,   300.0,  900.0, 3600.0};
 
   /// Each duration is in one bucket. The last bucket has the durations above all bounds.
   std::array<std::uint64_t, bounds.size() + 1> buckets = {};

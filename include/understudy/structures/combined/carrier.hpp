@@ -8,7 +8,9 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 
+#include <concepts>
 #include <functional>
+#include <vector>
 
 namespace understudy::detail {
 
@@ -16,12 +18,22 @@ namespace understudy::detail {
 /// member that carries it.
 using carried_applier = std::function<expected<void>(const bytes& command)>;
 
-/// The command `M::carrier` has a function `carried()`, which returns its encoded commands.
+/// The command `M::carrier` has a function `carried()`, which returns its encoded commands. Its
+/// reply has the field `verdicts`, which must not depend on the wording of a refusal.
 template <class M>
 concept has_carrier
     = requires(M machine, typename M::carrier what, applied_at at, carried_applier apply) {
         machine.apply_carrier(what, at, apply);
       } && command_of<typename M::carrier, M>;
+
+/// Returns the commands that a request of `M` carries.
+template <class M, class R>
+[[nodiscard]] std::vector<bytes> carried_by([[maybe_unused]] const R& what) {
+  if constexpr (has_carrier<M>)
+    if constexpr (std::same_as<R, typename M::carrier>)
+      return what.carried();
+  return {};
+}
 
 template <has_carrier M> [[nodiscard]] bool is_carrier(const bytes& command) {
   const auto parts = wire::split_request(command.view());

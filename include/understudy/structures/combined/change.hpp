@@ -28,7 +28,8 @@ std::tuple<std::vector<change<typename Tags::machine>>...> member_changes(type_l
 
 } // namespace detail
 
-/// The effect of one log entry on all members of a combined machine.
+/// The effect of one command, or of an entry without a command, on all members of a combined
+/// machine.
 template <state_machine M>
   requires combined_machine<M>
 struct change<M> {

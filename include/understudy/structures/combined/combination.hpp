@@ -20,7 +20,6 @@
 #include <algorithm>
 #include <concepts>
 #include <cstdint>
-#include <iterator>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -78,8 +77,9 @@ template <class M> struct combination {
   template <class R> [[nodiscard]] static bytes encode(const R& what) {
     constexpr auto tag = command_of<R, M> ? commands_traits<M>::template position<R>
                                           : queries_traits<M>::template position<R>;
-    return wire::address_request(wire::whole_machine,
-                                 wire::encode_request(tag, what, version_of<M>));
+    return wire::address_request(
+        wire::whole_machine,
+        wire::encode_request(tag, what, version_of<M>, nullptr, wire::item_order::sorted));
   }
 
   [[nodiscard]] static std::uint32_t since_in(const bytes& command) {
@@ -117,16 +117,28 @@ template <class M> struct combination {
     return with_member<std::string>(part.member, name).value_or("a command of an unknown member");
   }
 
-  /// Sets `report` if the command may have changed several members: see
-  /// `machine_port::take_report`.
-  [[nodiscard]] static expected<bytes> apply(M& machine, const bytes& command, const applied_at& at,
-                                             std::uint32_t version, bytes_pool* pool,
+  /// The application of one entry.
+  struct entry_run {
+    M& machine;
+    const applied_at& at;
+    std::uint32_t version;
+    bytes_pool* pool;
+    std::optional<carried_commands>& carried; ///< set once a carrier has begun
+  };
+
+  /// Applies a command of the log, or one that such a command carries. Sets `report` if the command
+  /// may have changed several members: see `machine_port::take_report`.
+  [[nodiscard]] static expected<bytes> apply(const entry_run& run, const bytes& command,
                                              bytes& report) {
-    entry_run run{machine, at, version, pool};
-    auto reply = apply_part(run, wire::split_address(command));
-    if (!run.steps.empty())
-      report = wire::encode_report(run.steps);
-    return reply;
+    const auto part = wire::split_address(command);
+    if (part.member == wire::whole_machine)
+      return dispatch<bytes>(typename M::commands{}, part.body.view(), "command", run.version,
+                             [&](const auto& what) { return transact(run, what, report); });
+    return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
+      return require<Tag>({}, run.version).and_then([&] {
+        return apply_to_member<Tag>(run, part.body);
+      });
+    });
   }
 
   [[nodiscard]] static expected<bytes> answer(const M& machine, const bytes& query,
@@ -142,22 +154,18 @@ template <class M> struct combination {
     });
   }
 
-  /// Decodes a request, and returns `use(request)`. The request of a member is `addressed`. `own`
-  /// is the list of the commands or of the queries of `M`.
-  template <class List, class Use>
+  /// Decodes a request, and returns true if `accepts` does for it and for each command that it
+  /// carries. The request of a member is `addressed`. `own` is the list of the commands or of the
+  /// queries of `M`.
+  template <class List, class Accepts>
   [[nodiscard]] static expected<bool> visit(List own, const bytes& request, std::string_view kind,
-                                            Use use) {
-    const auto part = wire::split_address(request);
-    if (part.member == wire::whole_machine)
-      return dispatch<bool>(own, part.body.view(), kind, version_of<M>, use);
-    return route<bool>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
-      using machine = typename Tag::machine;
-      using list
-          = std::conditional_t<std::same_as<List, typename M::commands>, typename machine::commands,
-                               typename queries_of<machine>::type>;
-      return dispatch<bool>(list{}, part.body.view(), kind, newest_fields<machine>,
-                            [&](const auto& what) { return use(to_member<Tag>(what)); });
-    });
+                                            Accepts accepts) {
+    std::vector<bytes> carried;
+    auto good = visit_one(own, request, kind, accepts, carried);
+    for (const auto& one : std::exchange(carried, {}))
+      if (good && *good)
+        good = visit_one(own, one, kind, accepts, carried);
+    return good;
   }
 
   [[nodiscard]] static machine_kind describe_kind() {
@@ -182,68 +190,65 @@ template <class M> struct combination {
   }
 
 private:
-  /// The application of one entry.
-  struct entry_run {
-    M& machine;
-    const applied_at& at;
-    std::uint32_t version;
-    bytes_pool* pool;
-    std::vector<wire::member_part> steps = {}; ///< for the report
-    bool is_in_carrier = false;                ///< a carried command cannot carry further commands
-  };
-
-  [[nodiscard]] static expected<bytes> apply_part(entry_run& run, const wire::member_part& part) {
+  template <class List, class Accepts>
+  [[nodiscard]] static expected<bool> visit_one(List own, const bytes& request,
+                                                std::string_view kind, Accepts& accepts,
+                                                std::vector<bytes>& carried) {
+    const auto part = wire::split_address(request);
     if (part.member == wire::whole_machine)
-      return dispatch<bytes>(typename M::commands{}, part.body.view(), "command", run.version,
-                             [&](const auto& what) { return transact(run, what); });
-    return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
-      return require<Tag>({}, run.version).and_then([&] {
-        return apply_to_member<Tag>(run, part.body);
-      });
+      return dispatch<bool>(own, part.body.view(), kind, version_of<M>, accepts);
+    return route<bool>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
+      using machine = typename Tag::machine;
+      using list
+          = std::conditional_t<std::same_as<List, typename M::commands>, typename machine::commands,
+                               typename queries_of<machine>::type>;
+      const auto use = [&](const auto& what) {
+        carried = carried_by<machine>(what);
+        return accepts(to_member<Tag>(what));
+      };
+      return dispatch<bool>(list{}, part.body.view(), kind, newest_fields<machine>, use);
     });
   }
 
+  /// A carried command cannot carry further commands.
   template <class Tag>
-  [[nodiscard]] static expected<bytes> apply_to_member(entry_run& run, const bytes& body) {
+  [[nodiscard]] static expected<bytes> apply_to_member(const entry_run& run, const bytes& body) {
     if constexpr (has_carrier<typename Tag::machine>)
-      if (is_carrier<typename Tag::machine>(body) && !std::exchange(run.is_in_carrier, true))
+      if (is_carrier<typename Tag::machine>(body) && !run.carried)
         return apply_carrier<Tag>(run, body);
     return code<Tag>::apply(run.machine.template member<Tag>(), body, run.at,
                             versions<Tag>::fields_in(run.version).used, run.pool);
   }
 
   template <class Tag>
-  [[nodiscard]] static expected<bytes> apply_carrier(entry_run& run, const bytes& body) {
+  [[nodiscard]] static expected<bytes> apply_carrier(const entry_run& run, const bytes& body) {
+    run.carried.emplace();
     const carried_applier each = [&run](const bytes& one) { return apply_carried(run, one); };
     return with_carrier<typename Tag::machine, bytes>(
         body, [&](const auto& what) -> expected<bytes> {
           try {
-            auto reply = wire::encode(
-                run.machine.template member<Tag>().apply_carrier(what, run.at, each));
-            run.steps.push_back({Tag::number, body, reply});
-            return reply;
+            const auto reply = run.machine.template member<Tag>().apply_carrier(what, run.at, each);
+            run.carried->verdicts = wire::encode(reply.verdicts);
+            return wire::encode(reply);
           } catch (const refusal& refused) {
-            return fail(errc::rejected, refused.what());
+            return error_of(refused);
           }
         });
   }
 
   /// Builds with and without a newer command give the same reason for its refusal.
-  [[nodiscard]] static expected<void> apply_carried(entry_run& run, const bytes& command) {
+  [[nodiscard]] static expected<void> apply_carried(const entry_run& run, const bytes& command) {
     if (since_in(command) > run.version)
       return fail(errc::version_not_in_use, "it needs a newer version of the state machine than "
                                                 + std::to_string(run.version));
-    const auto part = wire::split_address(command);
-    auto done = apply_part(run, part);
+    bytes report;
+    auto done = apply(run, command, report);
     // The gate has decoded the command, so this build is incompatible. A refusal would differ from
     // the result on the other nodes.
     if (!done && done.error().code == errc::undecodable)
       throw std::runtime_error{done.error().detail};
     return std::move(done).map([&](bytes reply) {
-      if (part.member == wire::whole_machine)
-        run.steps.back().body = part.body;
-      else
-        run.steps.push_back({part.member, part.body, std::move(reply)});
+      run.carried->applied.push_back({command, std::move(reply), std::move(report)});
     });
   }
 
@@ -301,17 +306,19 @@ private:
   }
 
   /// Applies a command of `M` itself.
-  template <class C> [[nodiscard]] static expected<bytes> transact(entry_run& run, const C& what) {
+  template <class C>
+  [[nodiscard]] static expected<bytes> transact(const entry_run& run, const C& what,
+                                                bytes& report) {
     transaction<M> all{run.machine, run.at, run.version};
     try {
       const typename C::reply result = M::apply(what, all);
       auto reply = wire::detail::encode_result(result, {all.version(), version_of<M>});
-      std::ranges::move(all.steps_, std::back_inserter(run.steps));
-      run.steps.push_back({.member = wire::whole_machine, .reply = reply});
+      all.steps_.push_back({.member = wire::whole_machine, .reply = reply});
+      report = wire::encode_report(all.steps_);
       return reply;
     } catch (const refusal& refused) {
       all.undo(refused);
-      return fail(errc::rejected, refused.what());
+      return error_of(refused);
     }
   }
 

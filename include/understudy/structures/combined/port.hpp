@@ -60,10 +60,15 @@ public:
   [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at,
                                       bytes_pool* pool) override {
     report_ = {};
-    return members::apply(machine_, command, at, version_, pool, report_);
+    carried_.reset();
+    return members::apply({machine_, at, version_, pool, carried_}, command, report_);
   }
 
   [[nodiscard]] bytes take_report() override { return std::exchange(report_, {}); }
+
+  [[nodiscard]] std::optional<carried_commands> take_carried() override {
+    return std::exchange(carried_, std::nullopt);
+  }
 
   [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
     return members::answer(machine_, query, at, version_);
@@ -183,6 +188,7 @@ private:
   M machine_;
   std::uint32_t version_ = 1; ///< of the cluster
   bytes report_;
+  std::optional<carried_commands> carried_;
 };
 
 } // namespace understudy

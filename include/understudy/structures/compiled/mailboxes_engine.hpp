@@ -4,6 +4,7 @@
 /// \file
 /// Defines the commands, queries and deadlines of `mailboxes`.
 
+#include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes.hpp>
@@ -12,6 +13,7 @@
 #include <understudy/structures/mailboxes/name_rules.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/structures/mailboxes/send_rules.hpp>
+#include <understudy/structures/mailboxes/work_finder.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -44,6 +46,7 @@ UNDERSTUDY_SEAM void mailboxes::note_renewal(holder_id host, const applied_at& a
   all_.last_renewal = at.stamp;
   if (all_.format >= 3)
     all_.changes.begin(at.index);
+  all_.messages.offer_salt(host, at);
 }
 
 template <class Result>
@@ -63,6 +66,8 @@ UNDERSTUDY_SEAM void mailboxes::use_version(std::uint32_t version) {
 
 UNDERSTUDY_SEAM mail::message_number mailboxes::apply(const mail::letter& c, const applied_at& at) {
   const auto id = detail::accept_message(all_, {c}, at);
+  if (!id && id.error().code == errc::overloaded)
+    throw understudy::detail::passing_refusal{id.error().detail};
   if (!id)
     refuse(id.error().detail);
   return *id;
@@ -197,7 +202,7 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
 }
 
 UNDERSTUDY_SEAM mail::take::reply mailboxes::query(const mail::take& q) const {
-  auto found = detail::find_work(all_, q, false, {});
+  auto found = detail::work_finder::find(all_, q, 1, {});
   return {std::move(found.slots),
           {found.first.begin(), found.first.end()},
           found.seen,
@@ -207,7 +212,19 @@ UNDERSTUDY_SEAM mail::take::reply mailboxes::query(const mail::take& q) const {
 
 UNDERSTUDY_SEAM mail::take_timed::reply mailboxes::query(const mail::take_timed& q,
                                                          const read_at& at) const {
-  return detail::find_work(all_, q, true, at.stamp);
+  auto found = detail::work_finder::find(all_, q, 2, at.stamp);
+  return {std::move(found.slots),
+          {found.first.begin(), found.first.end()},
+          found.seen,
+          found.has_more,
+          found.version,
+          found.format,
+          std::move(found.contested)};
+}
+
+UNDERSTUDY_SEAM mail::take_full::reply mailboxes::query(const mail::take_full& q,
+                                                        const read_at& at) const {
+  return detail::work_finder::find(all_, q, 4, at.stamp);
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const revive& c, const applied_at& at) {

@@ -24,6 +24,8 @@ namespace understudy::structures::mail {
 // Stored commands depend on these constants, so they never change.
 inline constexpr std::size_t key_bytes_max = 256;
 inline constexpr std::size_t repetitions_max = 256; ///< that wait for one message
+/// Begins the refusal of a message whose key another message has.
+inline constexpr std::string_view reused_key = "the idempotency key belongs to another message to ";
 
 /// A `send` whose items can have keys. An item with a known key gets the first message's answer.
 struct send_keyed {

@@ -12,6 +12,7 @@
 /// A message passes the parts in host/ in this order: intake, trials or claims, scheduler, results.
 
 #include <understudy/core/node_event.hpp>
+#include <understudy/core/random.hpp>
 #include <understudy/structures/mailboxes/end_reporter.hpp>
 #include <understudy/structures/mailboxes/host/intake.hpp>
 #include <understudy/structures/mailboxes/host/results.hpp>
@@ -77,6 +78,7 @@ public:
       give_up(detail::unfitness::lacks_threads, now);
     if (intake_.is_stalled(held_since_))
       give_up(detail::unfitness::node_stalls, now);
+    look_at_clog(now);
     slots_.close_surplus(now);
     if (slots_.must_vacate(now))
       life_.vacate(now);
@@ -96,6 +98,9 @@ public:
 private:
   /// Time after which the host looks at a lapsed lease again.
   static constexpr interval lapse_poll = std::chrono::milliseconds{20};
+  /// Time for abandoned handlers to follow their stop tokens, and the most that a host adds to it.
+  static constexpr interval clog_limit = std::chrono::seconds{2};
+  static constexpr interval clog_spread = std::chrono::seconds{2};
 
   [[nodiscard]] std::optional<detail::name_place> find(const address& name,
                                                        generation actor) const {
@@ -119,6 +124,23 @@ private:
     if (!in_.is_held)
       return now + lapse_poll;
     return in_.terms.always_on.empty() ? instant::max() : end_of_wait(now, left);
+  }
+
+  /// The last host stays, because it still serves the other kinds. Hosts whose calls hang at the
+  /// same time wait for different times, so that they do not all leave.
+  void look_at_clog(instant now) {
+    auto& clog = scheduler_.clogged();
+    const auto spread = random_source{in_.token.value}.between({}, clog_spread);
+    if (!clog || slots_.leaves() || now < clog->since + clog_limit + spread)
+      return;
+    const bool leaves = in_.other_hosts > 0;
+    if (!std::exchange(clog->is_logged, true) || leaves)
+      in_.driver.warn("all threads of the kind " + clog->kind
+                      + " are in handlers that have exceeded their limit, so "
+                      + (leaves ? "all names move until one returns" : "its messages wait")
+                      + ": give their calls a timeout, or follow stop_token");
+    if (leaves)
+      give_up(detail::unfitness::pool_clogged, now);
   }
 
   void give_up(detail::unfitness why, instant now) {

@@ -4,6 +4,7 @@
 /// \file
 /// Checks each reply to a host for a sign that the host cannot continue under its lease.
 
+#include <understudy/core/assert.hpp>
 #include <understudy/structures/mailboxes/host_driver.hpp>
 
 #include <algorithm>
@@ -74,10 +75,11 @@ struct host_context {
   fencing_token token; ///< of the lease
   mail::host_terms terms;
   host_calls calls{driver, static_cast<bool>(terms.origin.node)};
-  std::uint32_t version = 1; ///< of the kinds
-  std::uint32_t format = 1;  ///< the version of `mailboxes`
-  log_index known = {};      ///< of the newest work or verdict, which each later query must see
-  bool is_held = true;       ///< false while the lease has lapsed
+  std::uint32_t version = 1;     ///< of the kinds
+  std::uint32_t format = 1;      ///< the version of `mailboxes`
+  std::uint64_t other_hosts = 0; ///< that take slots. 0 if the node lacks `take_full`
+  log_index known = {};          ///< of the newest work or verdict, which each later query must see
+  bool is_held = true;           ///< false while the lease has lapsed
 };
 
 } // namespace understudy::structures::detail

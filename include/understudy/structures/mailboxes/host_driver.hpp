@@ -40,7 +40,7 @@ struct lease_state {
 };
 
 /// The reason why a process cannot serve names.
-enum class unfitness : std::uint8_t { lacks_threads, node_stalls, machine_stopped };
+enum class unfitness : std::uint8_t { lacks_threads, node_stalls, machine_stopped, pool_clogged };
 
 } // namespace understudy::structures::detail
 
@@ -54,8 +54,10 @@ public:
   /// Leads to `host::on_handled`, perhaps after `host::on_step`. `version` is the version of the
   /// kinds that is in use. The actor ends instead if the lease has lapsed.
   virtual void handle(const timed_work& what, std::uint32_t version) = 0;
-  /// Begins the blocking handler. Returns false if the pool of its kind is full.
+  /// Begins the blocking handler. Returns false if the pool of its kind has no thread for it.
   [[nodiscard]] virtual bool take_thread() = 0;
+  /// Returns true if handlers whose results are discarded hold all threads of that pool.
+  [[nodiscard]] virtual bool waits_in_vain() const { return false; }
   [[nodiscard]] virtual detail::handler_times times(instant now) const = 0;
   /// Sends the actor an exit message that it may handle.
   virtual void stop() = 0;

@@ -4,6 +4,7 @@
 /// \file
 /// Defines the requests of hosts that later versions of `mailboxes` have added.
 
+#include <understudy/core/hex.hpp>
 #include <understudy/core/machine_version.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
@@ -37,6 +38,9 @@ struct timed_work : work {
   std::uint32_t failures = 0;  ///< attempts that have failed
   std::uint64_t deferrals = 0; ///< times that its handler has asked to get it again
   bool is_stateless = false;   ///< the name has no state, even if its actor has loaded one
+  // Only a `full_work` encodes the next fields.
+  std::uint64_t salt = 0;  ///< the random part of its key. 0: it is older than version 4
+  bool is_pressed = false; ///< it has no caller, but a later message of its mailbox has
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<work&>(*this), age, failures, deferrals, is_stateless);
   }
@@ -59,6 +63,41 @@ struct take_timed : take {
     }
   };
 };
+
+struct full_work : timed_work {
+  template <class Archive> void serialize(Archive& archive) {
+    archive(static_cast<timed_work&>(*this), salt, is_pressed);
+  }
+};
+
+/// A `take_timed` that also returns the salts, and the messages behind which a caller waits. It
+/// stops before a message whose salt is not drawn yet.
+struct take_full : take {
+  static constexpr structure_version since{4};
+  static constexpr bool idle_ticks = false;
+  struct reply {
+    std::vector<share> slots = {};
+    std::vector<full_work> first = {};
+    position seen = {};
+    bool has_more = false;
+    std::uint32_t version = 1;
+    std::uint32_t format = 1;
+    std::vector<std::uint16_t> contested = {};
+    std::vector<full_work> pressed = {}; ///< before `take::seen`, and pressed since then
+    std::uint64_t other_hosts = 0;       ///< that take slots
+    template <class Archive> void serialize(Archive& archive) {
+      archive(slots, first, seen, has_more, version, format, contested, pressed, other_hosts);
+    }
+  };
+};
+
+/// Returns the text that identifies a message among all clusters.
+[[nodiscard]] inline std::string key_of(std::uint64_t salt, message_number id) {
+  std::string key;
+  for (int shift = 56; salt != 0 && shift >= 0; shift -= 8)
+    key += understudy::detail::hex_of(static_cast<char>(salt >> shift));
+  return key + (salt != 0 ? "-" : "") + std::to_string(id.value);
+}
 
 /// Cancels the timer with this key, and sets a new timer if there is a body.
 struct timer_change {

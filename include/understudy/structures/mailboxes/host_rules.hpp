@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Gives the hosts of `mailboxes` their work, and finds the message that has ended a host.
+/// Finds the message that has ended a host of `mailboxes`.
 ///
 /// The first messages of a dead host are suspect, or only those that it has claimed. The next host
 /// records each of them as a trial before it runs. If that host dies too, its open trials are set
@@ -19,55 +19,6 @@
 #include <vector>
 
 namespace understudy::structures::detail {
-
-/// Maximum number of first messages that one query for work looks at, including those of other
-/// hosts.
-inline constexpr std::size_t work_scan_max = 32 * mail::batch_max;
-
-/// Without `sees_contests`, the host gets a contested slot only at the end of the old lease.
-[[nodiscard]] inline mail::take_timed::reply find_work(const mail_store& in, const mail::take& q,
-                                                       bool sees_contests, log_time now) {
-  const auto host = in.slots.host_with(q.host);
-  mail::take_timed::reply found{.seen = q.seen, .version = in.version, .format = in.format};
-  if (q.seen.placement != in.slots.placement()) {
-    found.slots = in.slots.shares_of(host);
-    found.seen = {in.slots.placement()};
-    for (const auto& one : in.takeovers.contests()) {
-      found.contested.push_back(one.first);
-      if (!sees_contests)
-        found.slots[one.first] = {};
-    }
-  }
-  if (!host)
-    return found;
-  std::uint64_t size = 0;
-  const auto& all = in.messages.first();
-  auto next = all.upper_bound(found.seen.turn);
-  for (auto left = work_scan_max; left > 0 && next != all.end() && size <= mail::batch_bytes_max
-                                  && found.first.size() < q.count;
-       ++next, --left) {
-    const auto& [turn, one] = *next;
-    const auto& name = one.what.to;
-    const auto& slot = in.slots.of(name);
-    const auto* contest = in.takeovers.contest_of(name);
-    const bool is_suspect = one.is_suspect || turn <= slot.suspect_through;
-    const bool waits = contest && (!sees_contests || (is_suspect && contest->defers_trials));
-    const bool is_due = slot.owner == host && !one.pauses() && !waits;
-    found.seen.turn = turn;
-    if (!is_due)
-      continue;
-    size += one.what.size();
-    mail::work what{{name, slot.token, turn},
-                    one.id,
-                    one.what.body.data,
-                    static_cast<bool>(one.caller),
-                    is_suspect};
-    found.first.push_back({std::move(what), in.age_of(one.arrived, now), one.attempts,
-                           one.deferrals, !in.states.contains(name)});
-  }
-  found.has_more = next != all.end();
-  return found;
-}
 
 /// Returns the open trials of a host, oldest first.
 [[nodiscard]] inline std::vector<mail::attempt> open_trials(const mail_store& in, holder_id host) {
@@ -114,7 +65,7 @@ inline void suspect_claims_of(mail_store& in, holder_id host, const newest_claim
   for (auto i = all.begin(); i != all.end() && found.size() < terms.allowance; ++i) {
     const auto& [turn, one] = *i;
     const auto& slot = in.slots.of(one.what.to);
-    // `find_work` can hide a message that pauses or is suspect, so the host does not count it.
+    // `work_finder` can hide a message that pauses or is suspect, so the host does not count it.
     if (slot.owner == host && slot.token.value <= terms.placement && !one.pauses()
         && !one.is_suspect && turn > slot.suspect_through)
       found.push_back(turn);

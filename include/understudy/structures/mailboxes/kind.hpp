@@ -94,7 +94,19 @@ namespace detail {
 
 template <actor_kind K, query_of<K> Q> [[nodiscard]] bytes encode_kind_query(const Q& what) {
   constexpr auto tag = understudy::detail::queries_traits<K>::template position<Q>;
-  return wire::encode_request(tag, what, version_of<K>);
+  return wire::encode_request(tag, what, version_of<K>, nullptr, wire::item_order::sorted);
+}
+
+template <actor_kind K, message_of<K> M>
+[[nodiscard]] mail::letter encode_letter(std::string_view name, const M& what, interval delay,
+                                         [[maybe_unused]] wire::item_order order) {
+  constexpr auto tag = understudy::detail::list_traits<typename K::messages>::template position<M>;
+  bytes body;
+  if constexpr (understudy::detail::explain_messages(commands<M>{}))
+    body = wire::encode_request(tag, what, version_of<K>, nullptr, order);
+  const auto version
+      = std::max({wire::split_request(body.view())->version, since_of<M>, since_of<K>});
+  return {mail::address_of<K>(name), {std::move(body), version}, delay};
 }
 
 } // namespace detail
@@ -102,13 +114,8 @@ template <actor_kind K, query_of<K> Q> [[nodiscard]] bytes encode_kind_query(con
 /// Returns the command of `mailboxes` that sends a message, such as for `transaction::apply`.
 template <actor_kind K, message_of<K> M>
 [[nodiscard]] mail::letter letter_to(std::string_view name, const M& what, interval delay = {}) {
-  constexpr auto tag = understudy::detail::list_traits<typename K::messages>::template position<M>;
-  bytes body;
-  if constexpr (understudy::detail::explain_messages(commands<M>{}))
-    body = wire::encode_request(tag, what, version_of<K>);
-  const auto version
-      = std::max({wire::split_request(body.view())->version, since_of<M>, since_of<K>});
-  return {mail::address_of<K>(name), {std::move(body), version}, delay};
+  // `apply` can store these bytes, so they are the same in all releases.
+  return detail::encode_letter<K>(name, what, delay, wire::item_order::of_container);
 }
 
 } // namespace understudy::structures

@@ -56,7 +56,7 @@ template <class = void> struct lazy_mail_store {
 
   void use_format(std::uint32_t next) {
     format = next;
-    messages.record_arrivals(format >= 2);
+    messages.use_format(format);
   }
 
   /// Returns true until the first host joins. Its version is then in use.
@@ -132,8 +132,9 @@ template <class = void> struct lazy_mail_store {
   template <class Archive> void serialize(Archive& archive) {
     constexpr auto has_version_2 = std::uint64_t{1} << 63;
     constexpr auto has_version_3 = std::uint64_t{1} << 62;
-    auto marked
-        = state_bytes | (format >= 2 ? has_version_2 : 0) | (format >= 3 ? has_version_3 : 0);
+    constexpr auto has_version_4 = std::uint64_t{1} << 61;
+    auto marked = state_bytes | (format >= 2 ? has_version_2 : 0)
+                  | (format >= 3 ? has_version_3 : 0) | (format >= 4 ? has_version_4 : 0);
     archive(limits, version, slots, states, marked, messages, answers);
     if (marked & has_version_2)
       archive(takeovers, first_renewal, last_renewal);
@@ -141,10 +142,12 @@ template <class = void> struct lazy_mail_store {
       archive(keys, changes, claims);
       messages.serialize_claims(archive);
     }
+    if (marked & has_version_4)
+      messages.serialize_salts(archive);
     if constexpr (Archive::is_loading::value) {
-      state_bytes = marked & ~(has_version_2 | has_version_3);
-      use_format(
-          std::max({format, marked & has_version_2 ? 2U : 1U, marked & has_version_3 ? 3U : 1U}));
+      state_bytes = marked & ~(has_version_2 | has_version_3 | has_version_4);
+      use_format(std::max({format, marked & has_version_2 ? 2U : 1U,
+                           marked & has_version_3 ? 3U : 1U, marked & has_version_4 ? 4U : 1U}));
     }
   }
 };

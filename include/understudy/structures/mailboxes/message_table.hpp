@@ -9,6 +9,7 @@
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
+#include <understudy/structures/mailboxes/salt_table.hpp>
 #include <understudy/structures/mailboxes/stored_message.hpp>
 
 #include <cstdint>
@@ -27,6 +28,7 @@ public:
   struct mailbox {
     turn_number turn = {}; ///< of the first message
     std::uint64_t size = 0;
+    std::uint64_t later_callers = 0; ///< messages with a caller, apart from the first message
   };
 
   struct aside_message {
@@ -38,7 +40,8 @@ public:
 
   using timer_name = std::pair<address, std::string>; ///< the actor and the key
 
-  void record_arrivals(bool does) { records_arrivals_ = does; }
+  /// Takes the version of `mailboxes`.
+  void use_format(std::uint32_t format) { format_ = format; }
 
   /// Returns the first message of each mailbox. A host finds its new work at the end.
   [[nodiscard]] const cow_map<turn_number, stored_message>& first() const { return first_; }
@@ -47,6 +50,21 @@ public:
   /// Returns the turns of the first messages, by their arrival.
   [[nodiscard]] const cow_set<std::pair<log_time, turn_number>>& arrivals() const {
     return arrivals_;
+  }
+
+  /// Returns the names at which a caller has joined a first message without a caller, by the place
+  /// of that caller. Places and turns come from one sequence.
+  [[nodiscard]] const cow_map<std::uint64_t, address>& presses() const { return presses_; }
+
+  /// See `salt_table::of`.
+  [[nodiscard]] std::optional<std::uint64_t> salt_of(message_number id) const {
+    return salts_.of(id);
+  }
+
+  /// Takes the random id of a sender or a host.
+  void offer_salt(holder_id random, const applied_at& at) {
+    if (format_ >= 4)
+      salts_.offer(random, {numbers_.last() + 1}, at);
   }
 
   /// Returns the lowest name with any message that is not below `from`.
@@ -103,6 +121,8 @@ public:
 
   /// The name must not have a timer with the key of `added`.
   message_number add(stored_message added, const applied_at& at) {
+    if (format_ >= 4)
+      salts_.advance({numbers_.last() + 1}, at);
     const auto id = added.id = {numbers_.draw(at)};
     if (const auto due = at.stamp + added.what.delay; due > at.stamp) {
       count_outside(added, due);
@@ -148,6 +168,7 @@ public:
     discount(message);
     if (auto& box = boxes_.at(name); --box.size > 0) {
       const auto next = std::as_const(later_).lower_bound({name, 0});
+      discount_later(box, next->first.second, next->second);
       box.turn = put_first(next->second, at);
       later_.erase(next);
     } else {
@@ -257,8 +278,9 @@ public:
     }
     for (const auto& [place, one] : std::as_const(later_)) {
       require(place.first == one.what.to && boxes_.contains(place.first));
-      ++boxes_.at(place.first).size;
-      count(one, place.second);
+      auto& box = boxes_.at(place.first);
+      ++box.size;
+      count_later(box, place.second, one);
     }
     for (const auto& [key, one] : std::as_const(delayed_)) {
       require(key.second == one.id);
@@ -278,6 +300,9 @@ public:
         require(first_.contains(turn));
   }
 
+  /// Version 4 has added the salts. They follow the claims.
+  template <class Archive> void serialize_salts(Archive& archive) { archive(salts_); }
+
 private:
   struct timer {
     message_number id = {};
@@ -290,7 +315,7 @@ private:
   }
 
   void append(stored_message message, const applied_at& at) {
-    if (records_arrivals_)
+    if (format_ >= 2)
       message.arrived = at.stamp;
     auto& box = boxes_[message.what.to];
     if (++box.size == 1) {
@@ -298,7 +323,7 @@ private:
       box.turn = put_first(std::move(message), at);
     } else {
       std::pair place{message.what.to, numbers_.draw(at)};
-      count(message, place.second);
+      count_later(box, place.second, message);
       later_.insert_or_assign(std::move(place), std::move(message));
     }
   }
@@ -331,7 +356,9 @@ private:
   stored_message take_later(const address& name, std::uint64_t place) {
     auto message = std::as_const(later_).at({name, place});
     later_.erase({name, place});
-    --boxes_.at(name).size;
+    auto& box = boxes_.at(name);
+    --box.size;
+    discount_later(box, place, message);
     discount(message);
     return message;
   }
@@ -369,6 +396,23 @@ private:
       timers_.erase({removed.what.to, removed.timer});
   }
 
+  void count_later(mailbox& box, std::uint64_t place, const stored_message& added) {
+    count(added, place);
+    if (!added.caller)
+      return;
+    ++box.later_callers;
+    if (!first().at(box.turn).caller)
+      presses_.insert_or_assign(place, added.what.to);
+  }
+
+  /// The message still counts for its bytes and its timer.
+  void discount_later(mailbox& box, std::uint64_t place, const stored_message& removed) {
+    if (!removed.caller)
+      return;
+    --box.later_callers;
+    presses_.erase(place);
+  }
+
   void count_outside(const stored_message& added, std::optional<log_time> due) {
     count(added);
     outside_.insert_or_assign({added.what.to, added.id}, due);
@@ -381,13 +425,14 @@ private:
       need_space_.insert(added.message.id);
   }
 
-  bool records_arrivals_ = false;
+  std::uint32_t format_ = 1;
   detail::rising_numbers numbers_; ///< for ids, turns and places
   cow_map<turn_number, stored_message> first_;
   cow_map<std::pair<address, std::uint64_t>, stored_message> later_; ///< by name and place
   cow_map<std::pair<log_time, message_number>, stored_message> delayed_;
   cow_map<message_number, aside_message> aside_;
   cow_set<turn_number> claimed_;
+  detail::salt_table salts_;
 
   // Derived from the messages.
   cow_map<address, mailbox> boxes_; ///< only those with a message
@@ -395,6 +440,7 @@ private:
   cow_map<std::pair<address, message_number>, std::optional<log_time>> outside_;
   cow_map<timer_name, timer> timers_;
   cow_set<std::pair<log_time, turn_number>> arrivals_;
+  cow_map<std::uint64_t, address> presses_;
   deadline_index<turn_number> pauses_;
   cow_set<message_number> need_space_;
   std::uint64_t bytes_ = 0;

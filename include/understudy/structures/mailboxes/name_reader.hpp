@@ -7,18 +7,20 @@
 /// Replicas never decode a state, so the reader fetches states in batches and runs the queries
 /// itself. A caller that already has the reply is parked. One `read_changes` at a time finds the
 /// names whose parked callers need a new read.
+///
+/// A node that is cut off looks like one with an idle log. So a poll without news is followed by a
+/// probe, which asks the leader for its index. The waits fail if the probes keep raising doubts.
 
-#include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/letter_port.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/mailboxes/channel.hpp>
+#include <understudy/structures/mailboxes/state_queries.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <exception>
 #include <functional>
 #include <map>
 #include <optional>
@@ -64,10 +66,8 @@ public:
   void cancel(ticket number) { end(number, fail(errc::stopped, "the wait was cancelled")); }
 
   [[nodiscard]] instant step(instant now) {
-    while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
-      const auto& one = open_.at(deadlines_.begin()->second);
-      end(deadlines_.begin()->second, name_reply{{}, *one.what.known, *one.read_through});
-    }
+    while (!deadlines_.empty() && deadlines_.begin()->first <= now)
+      end_unchanged(deadlines_.begin()->second, now);
     for (auto& [how, names] : std::exchange(unsent_, {}))
       while (!names.empty())
         read_first(how, names);
@@ -84,6 +84,8 @@ private:
   static constexpr interval poll_pause = std::chrono::milliseconds{5};
   /// Minimum time between two reads of all parked names.
   static constexpr interval sweep_pause = std::chrono::milliseconds{100};
+  /// Time from the first doubt until the waits fail. It outlasts an election.
+  static constexpr interval doubt_limit = std::chrono::seconds{2};
   static constexpr std::size_t names_max = mail::batch_bytes_max / mail::address_bytes_max;
   static constexpr log_index no_index{UINT64_MAX};
 
@@ -92,6 +94,14 @@ private:
     taker then;
     instant ends;                               ///< of the wait
     std::optional<log_index> read_through = {}; ///< the last entry at which the reply was known
+    std::uint64_t tag = 0;                      ///< of that reply
+  };
+
+  /// The probes since the last sign that the node follows its cluster.
+  struct doubt {
+    failure why;
+    instant since;
+    instant until; ///< the next probe is overdue, because no caller has waited
   };
 
   /// The consistency, `at_least`, `age_max` and the timeout, which the reads of a batch share.
@@ -102,17 +112,6 @@ private:
   [[nodiscard]] static bool is_final(errc code) {
     return contender::is_final(code) || code == errc::stopped || code == errc::machine_stopped
            || code == errc::removed;
-  }
-
-  [[nodiscard]] static expected<bytes> run(const name_query& what,
-                                           const std::optional<mail::payload>& state) {
-    try {
-      return what.answer(state ? &state->data : nullptr, what.asked.body);
-    } catch (const std::exception& e) {
-      return fail(errc::rejected, std::string{"the query threw: "} + e.what());
-    } catch (...) {
-      return fail(errc::rejected, "the query threw");
-    }
   }
 
   // -- states -------------------------------------------------------------------------------------
@@ -133,29 +132,31 @@ private:
   /// A reply ends with a full batch, so the last names may need another call.
   void on_states(const terms& how, const batch& sent, const expected<reply>& got) {
     const auto found = got.map(&reply::body).and_then(decode_reply<mail::read_states>);
-    std::size_t place = 0;
-    for (const auto& [name, numbers] : sent) {
+    for (std::size_t place = 0; const auto& [name, numbers] : sent) {
+      std::optional<state_queries> state;
+      if (found && place < found->states.size())
+        state.emplace(found->states[place++]);
       for (const auto number : numbers) {
         if (!open_.contains(number))
           continue;
         if (!found)
           on_failure(number, found.error());
-        else if (place < found->states.size())
-          on_state(number, found->states[place], *got);
+        else if (state)
+          on_state(number, *state, *got);
         else
           unsent_[how][name].push_back(number);
       }
-      ++place;
     }
   }
 
-  void on_state(ticket number, const std::optional<mail::payload>& state, const reply& from) {
+  void on_state(ticket number, state_queries& state, const reply& from) {
     auto& one = open_.at(number);
-    auto body = run(one.what, state);
-    if (!body)
-      return end(number, tl::unexpected{std::move(body.error())});
-    if (const auto tag = digest_of(body->view()); tag != one.what.known)
-      return end(number, name_reply{std::move(*body), tag, from.index, from.age});
+    const auto& got = state.run(one.what);
+    if (!got)
+      return end(number, tl::unexpected{got.error()});
+    if (std::ranges::count(one.what.known, got->tag) == 0)
+      return end(number, name_reply{got->body, got->tag, from.index, from.age});
+    one.tag = got->tag;
     one.read_through = from.index;
     deadlines_.emplace(one.ends, number);
     park(number, one);
@@ -167,6 +168,15 @@ private:
       park(number, one);
     else
       end(number, tl::unexpected{why});
+  }
+
+  /// A node without a leader cannot tell that nothing has changed.
+  void end_unchanged(ticket number, instant now) {
+    const auto& one = open_.at(number);
+    if (doubt_ && now <= doubt_->until && doubt_->why.code == errc::no_leader)
+      end(number, tl::unexpected{doubt_->why});
+    else
+      end(number, name_reply{{}, one.tag, *one.read_through});
   }
 
   void end(ticket number, expected<name_reply> how) {
@@ -208,6 +218,10 @@ private:
                             ? !found->is_complete || through.value - after.value > mail::restore_gap
                             : found.error().code != errc::timed_out;
     is_polling_ = false;
+    if (found || contender::is_final(found.error().code)) // an older node lacks the query
+      doubt_.reset();
+    else if (!parked_.empty() && !is_probing_)
+      probe(after);
     polled_through_ = std::min(polled_through_, through);
     if (driver_.slows_futile_queries())
       resumes_ = now + (sweeps ? sweep_pause : poll_pause);
@@ -226,6 +240,32 @@ private:
     }
   }
 
+  // -- probes -------------------------------------------------------------------------------------
+
+  /// The node has not shown an entry after `applied`.
+  void probe(log_index applied) {
+    is_probing_ = true;
+    driver_.call(query{encode_query<mailboxes>(mail::read_states{})}, read_limit,
+                 [this, applied](const expected<reply>& got, instant now) {
+                   is_probing_ = false;
+                   if (got && got->index <= applied)
+                     doubt_.reset();
+                   else if (got)
+                     on_doubt({errc::stale, "this node applies no entries"}, now);
+                   else if (got.error().code != errc::overloaded)
+                     on_doubt({errc::no_leader, "this node reaches no leader"}, now);
+                 });
+  }
+
+  void on_doubt(failure why, instant now) {
+    why.detail += ", so it cannot tell whether the reply has changed: ask another node";
+    const auto since = doubt_ && now <= doubt_->until ? doubt_->since : now;
+    doubt_ = doubt{why, since, now + 3 * read_limit};
+    if (now - since >= doubt_limit)
+      while (!deadlines_.empty())
+        end(deadlines_.begin()->second, tl::unexpected{why});
+  }
+
   mail::call_driver& driver_;
   std::map<ticket, request> open_;
   std::map<terms, batch> unsent_;
@@ -234,7 +274,9 @@ private:
   log_index polled_through_ = no_index; ///< the next poll begins after this entry
   instant resumes_ = instant::min();
   ticket newest_ = {};
+  std::optional<doubt> doubt_;
   bool is_polling_ = false;
+  bool is_probing_ = false;
 };
 
 } // namespace understudy::structures::detail

@@ -44,8 +44,7 @@ inline expected<void> accept_keyed(mail_store& in, mail::stored_message added,
   const auto digest = digest_of(added.what.body.data.view());
   if (const auto* first = in.keys.find(which)) {
     if (first->digest != digest)
-      return fail(errc::rejected,
-                  "the idempotency key belongs to another message to " + which.first);
+      return fail(errc::rejected, std::string{mail::reused_key} + which.first);
     if (added.caller) {
       in.answers.expect(added.caller, deadline);
       answer_repetition(in, which, {added.caller, added.request}, at);
@@ -67,6 +66,7 @@ inline mail::send::reply accept_batch(mail_store& in, const mail::send& c,
                                       std::span<const std::string> keys, const applied_at& at) {
   refuse_if(check_holder("caller", c.caller));
   refuse_if(check_duration("keep", c.keep));
+  in.messages.offer_salt(c.caller, at);
   in.answers.drop_seen(c.caller, c.seen);
   const auto deadline = at.stamp + c.keep;
   mail::send::reply reply;

@@ -145,8 +145,11 @@ private:
 
   void on_sent(const std::vector<ticket>& sent, const send::reply& got) {
     obstacle_.clear();
-    for (const auto& one : got.refused)
+    for (auto one : got.refused) {
+      if (one.body.text().starts_with(reused_key)) // no text here begins with a caller's data
+        one.error = errc::sequence_reused;
       end(one);
+    }
     settle(sent, bytes{});
   }
 

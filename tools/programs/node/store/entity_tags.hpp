@@ -10,7 +10,6 @@
 #include "../library.hpp"
 #include "table_transaction.hpp"
 
-#include <algorithm>
 #include <charconv>
 #include <optional>
 #include <string>
@@ -25,11 +24,12 @@ namespace node_program {
 
 namespace detail {
 
-/// Returns the revision of a tag with its quotes, or nothing if no key can have this tag.
+/// Returns the revision of a tag without its quotes, or nothing if no key can have this tag.
 [[nodiscard]] inline std::optional<understudy::log_index> revision_in(std::string_view tag) {
   understudy::log_index revision;
-  std::from_chars(tag.data() + 1, tag.data() + tag.size(), revision.value);
-  return revision.value > 0 && entity_tag(revision) == tag ? std::optional{revision} : std::nullopt;
+  std::from_chars(tag.data(), tag.data() + tag.size(), revision.value);
+  const bool is_exact = revision.value > 0 && std::to_string(revision.value) == tag;
+  return is_exact ? std::optional{revision} : std::nullopt;
 }
 
 /// Returns the revisions that `*` or a list of tags matches, or nothing if `text` is malformed.
@@ -37,34 +37,13 @@ namespace detail {
 revisions_in(std::string_view text, bool with_weak) {
   if (text == "*")
     return std::vector{understudy::structures::is_present};
+  const auto tags = understudy::web::detail::entity_tags_in(text);
+  if (!tags)
+    return std::nullopt;
   std::vector<understudy::structures::condition> all;
-  const auto skip = [&](std::string_view some) {
-    text.remove_prefix(std::min(text.find_first_not_of(some), text.size()));
-  };
-  for (skip(" \t,"); !text.empty(); skip(" \t,")) {
-    const bool is_weak = text.starts_with("W/");
-    text.remove_prefix(is_weak ? 2 : 0);
-    const auto end = text.find('"', 1);
-    if (!text.starts_with('"') || end == std::string_view::npos)
-      return std::nullopt;
-    if (const auto revision = revision_in(text.substr(0, end + 1));
-        revision && (with_weak || !is_weak))
+  for (const auto& one : *tags)
+    if (const auto revision = revision_in(one.text); revision && (with_weak || !one.is_weak))
       all.push_back(understudy::structures::has_revision(*revision));
-    text.remove_prefix(end + 1);
-    skip(" \t");
-    if (!text.empty() && !text.starts_with(','))
-      return std::nullopt;
-  }
-  return all;
-}
-
-/// Returns all lines of a header as one list.
-[[nodiscard]] inline std::optional<std::string> joined(const http_request& asked,
-                                                       std::string_view name) {
-  std::optional<std::string> all;
-  for (const auto& [one, value] : asked.headers)
-    if (same_header(one, name))
-      all = all ? *all + ',' + value : value;
   return all;
 }
 
@@ -77,7 +56,7 @@ preconditions_of(const http_request& asked, const std::string& key) {
   for (const auto what : {key_test::kind::revision_in, key_test::kind::revision_not_in}) {
     const bool is_negative = what == key_test::kind::revision_not_in;
     const auto* name = is_negative ? "If-None-Match" : "If-Match";
-    const auto text = detail::joined(asked, name);
+    const auto text = understudy::web::detail::joined_header(asked, name);
     if (!text)
       continue;
     const auto revisions = detail::revisions_in(*text, is_negative);

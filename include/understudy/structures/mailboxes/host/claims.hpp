@@ -7,6 +7,17 @@
 /// The oldest messages of a host need no claim. Their number is its allowance, which follows the
 /// load, so a steady load costs no command. Any other message waits for a claim before it begins.
 /// A message never gets older predecessors in the same slots, so it stays within the allowance.
+///
+/// Invariants:
+///
+/// - `allowance_ <= window_`. The allowance shrinks with the window at once, but grows only when
+/// the
+///   cluster has recorded the present window. So the cluster never has a lower one.
+/// - `confirmed_ <= revision_`. They are equal only if the cluster has the present placement and
+///   window, and then `unlisted_` is empty.
+/// - `unlisted_` grows only at its end, and each growth raises `revision_`. One claim is open at a
+///   time, so its reply removes exactly the turns that it has listed.
+/// - `number_` rises with each claim, so the cluster ignores the terms of a late one.
 
 #include <understudy/structures/mailboxes/host/lifecycle.hpp>
 
@@ -43,6 +54,9 @@ public:
 
   void step(instant now) {
     adapt_window(now);
+    UNDERSTUDY_ASSERT(allowance_ <= window_, "the allowance is within the window");
+    UNDERSTUDY_ASSERT(confirmed_ < revision_ || (confirmed_ == revision_ && unlisted_.empty()),
+                      "a confirmed revision has listed all messages that need it");
     if (in_.format < 3)
       return;
     if (!std::exchange(has_begun_, true))
@@ -120,6 +134,7 @@ private:
   }
 
   void on_recorded(std::ptrdiff_t listed, std::uint64_t revision) {
+    UNDERSTUDY_ASSERT(listed <= std::ssize(unlisted_), "only a reply removes listed turns");
     unlisted_.erase(unlisted_.begin(), unlisted_.begin() + listed);
     confirmed_ = revision;
     if (confirmed_ == revision_)
@@ -143,14 +158,14 @@ private:
   mail::channel calls_{in_.calls};
   std::size_t window_ = in_.terms.window_min;
   std::size_t allowance_ = window_; ///< the lowest that the cluster may have recorded
-  std::size_t peak_ = 0;
+  std::size_t peak_ = 0;            ///< the highest number of open messages in this period
   instant period_end_ = instant::min();
   std::uint64_t placement_ = 0;
   std::uint64_t number_ = 0;
   std::uint64_t revision_ = 0;  ///< counts the changes of the placement and of the window
   std::uint64_t confirmed_ = 0; ///< the revision that the cluster has recorded
-  std::vector<mail::turn_number> unlisted_;
-  bool has_begun_ = false;
+  std::vector<mail::turn_number> unlisted_; ///< have left their queues, and lost their allowance
+  bool has_begun_ = false;                  ///< the host has seen version 3
 };
 
 } // namespace understudy::structures::detail

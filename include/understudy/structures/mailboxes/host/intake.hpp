@@ -6,9 +6,16 @@
 ///
 /// One reader stays at the newest message, so the host sees a caller behind any backlog. It skips
 /// the messages of a full lane. A second reader fetches them when that lane has space.
+///
+/// A message behind which a caller waits is pressed. It moves to a lane with callers, even if that
+/// lane is full.
+///
+/// Invariant: a lane is in `gaps_` exactly while it has skipped messages. The host has each
+/// message of its slots up to `seen_`, unless that is in such a gap or counts in `ignored_`.
 
 #include <understudy/structures/mailboxes/host/claims.hpp>
 #include <understudy/structures/mailboxes/host/trials.hpp>
+#include <understudy/structures/mailboxes/host/work_query.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>
@@ -51,43 +58,18 @@ public:
   }
 
 private:
-  using work_reply = mail::take_timed::reply;
+  using work_reply = work_query::reply;
 
   /// Minimum time without an entry after which a node counts as stalled.
   static constexpr interval stall_min = std::chrono::seconds{3};
-  /// Time after which the host tries `take_timed` again, if a node has not known that query.
-  static constexpr interval probe_pause = std::chrono::seconds{1};
   /// Size of the first reader's pages. A burst of timers adds up to 100,000 messages a second, and
   /// a caller waits until the reader has passed them.
   static constexpr std::size_t newest_page = 8 * mail::batch_max;
   /// Maximum number of missing kinds that the host logs.
   static constexpr std::size_t lacked_max = 100;
 
-  /// Converts the reply of a node that lacks `take_timed`.
-  [[nodiscard]] static work_reply as_timed(mail::take::reply got) {
-    work_reply timed{std::move(got.slots), {}, got.seen, got.has_more, got.version};
-    for (auto& one : got.first)
-      timed.first.push_back({std::move(one)});
-    return timed;
-  }
-
   [[nodiscard]] static std::size_t queued_in(const mail_lane& lane) {
     return lane.queues[waiting].size() + lane.queues[suspect].size();
-  }
-
-  /// Calls `send(query, taker)` with the query that the node knows.
-  template <class Send, class Then>
-  void read(mail::take::position from, std::size_t count, instant now, Send send, Then then) {
-    const mail::take query{in_.token, from, count};
-    if (now < probe_at_)
-      return send(query, [then](expected<mail::take::reply> got, instant time) {
-        return then(std::move(got).map(as_timed), time);
-      });
-    send(mail::take_timed{query}, [this, then](expected<work_reply> got, instant time) {
-      if (!got && contender::is_final(got.error().code) && in_.format < 2)
-        probe_at_ = time + probe_pause;
-      return then(std::move(got), time);
-    });
   }
 
   // -- the first reader ---------------------------------------------------------------------------
@@ -96,19 +78,21 @@ private:
     const auto send = [this](const auto& query, auto then) {
       newest_.await(query, in_.terms.lease / 2, std::move(then));
     };
-    read(seen_, newest_page, now, send, [this](expected<work_reply> got, instant time) {
-      if (got || got.error().code == errc::overloaded)
-        replied_at_ = time;
-      else if (!contender::is_final(got.error().code))
-        failed_at_ = time;
-      return got && on_newest(*got, time);
-    });
+    query_.ask({in_.token, seen_, newest_page}, now, send,
+               [this](expected<work_reply> got, instant time) {
+                 if (got || got.error().code == errc::overloaded)
+                   replied_at_ = time;
+                 else if (!contender::is_final(got.error().code))
+                   failed_at_ = time;
+                 return got && on_newest(*got, time);
+               });
   }
 
   bool on_newest(work_reply& got, instant now) {
     seen_ = got.seen;
     in_.version = got.version;
     in_.format = got.format;
+    in_.other_hosts = got.other_hosts;
     in_.known = std::max(in_.known, newest_.index());
     if (!got.slots.empty())
       follow_placement(got, now);
@@ -119,12 +103,29 @@ private:
       auto* lane = lane_of(first, home);
       if (!lane)
         ++ignored_;
-      else if (lane->skipped || queued_in(*lane) >= in_.terms.queued_max)
+      else if (!first.is_pressed && (lane->skipped || queued_in(*lane) >= in_.terms.queued_max))
         skip(*lane, first.of.turn);
       else
         accept({std::move(first), lane, now, claims_.allows(count_older())}, home, now);
     }
-    return !got.slots.empty() || !got.first.empty();
+    for (auto& first : got.pressed)
+      press(std::move(first), now);
+    return !got.slots.empty() || !got.first.empty() || !got.pressed.empty();
+  }
+
+  /// Takes a message that the first reader has passed before it was pressed.
+  void press(mail::timed_work first, instant now) {
+    auto& home = slots_.of(first.of.name);
+    auto* lane = lane_of(first, home);
+    if (!lane)
+      return;
+    const auto turn = first.of.turn;
+    const auto one = names_.find(first.of.name);
+    if (one && (*one)->newest >= turn)
+      return names_.change_lane(*one, turn, *lane);
+    first.is_pressed = false;
+    if (const auto& gap = lane_of(first, home)->skipped; gap && gap->after < turn)
+      accept({std::move(first), lane, now, claims_.allows(SIZE_MAX)}, home, now);
   }
 
   /// The first reader now begins again with the oldest message.
@@ -155,6 +156,7 @@ private:
       lane.skipped = mail_lane::gap{{turn.value - 1}};
       gaps_.push_back(&lane);
     }
+    UNDERSTUDY_ASSERT(turn > lane.skipped->through, "the first reader sees rising turns");
     lane.skipped->through = turn;
   }
 
@@ -170,21 +172,23 @@ private:
     const auto send = [this](const auto& query, auto then) {
       skipped_.ask(query, in_.known, in_.terms.lease, std::move(then));
     };
-    read({seen_.placement, lane.skipped->after}, mail::batch_max, now, send,
-         [this, &lane, placement = seen_.placement,
-          through = lane.skipped->through](expected<work_reply> got, instant time) {
-           if (got && got->slots.empty() && placement == seen_.placement)
-             on_skipped(lane, *got, through, time);
-         });
+    query_.ask({in_.token, {seen_.placement, lane.skipped->after}, mail::batch_max}, now, send,
+               [this, &lane, placement = seen_.placement,
+                through = lane.skipped->through](expected<work_reply> got, instant time) {
+                 if (got && got->slots.empty() && placement == seen_.placement)
+                   on_skipped(lane, *got, through, time);
+               });
   }
 
   /// The reply has seen all entries with a turn up to `through`.
   void on_skipped(mail_lane& lane, work_reply& got, mail::turn_number through, instant now) {
     in_.known = std::max(in_.known, skipped_.index());
+    UNDERSTUDY_ASSERT(lane.skipped, "only the second reader or a new placement closes a gap");
     auto& gap = *lane.skipped;
     gap.after = got.has_more ? got.seen.turn : std::max(got.seen.turn, through);
     for (auto& first : got.first) {
       auto& home = slots_.of(first.of.name);
+      first.is_pressed = false; // the first reader moves it
       if (first.of.turn > gap.through || lane_of(first, home) != &lane)
         continue;
       if (queued_in(lane) >= in_.terms.queued_max) {
@@ -208,7 +212,7 @@ private:
   }
 
   /// Returns null for a message that cannot run here. Logs a missing kind once.
-  [[nodiscard]] mail_lane* lane_of(const mail::work& first, const host_slot& home) {
+  [[nodiscard]] mail_lane* lane_of(const mail::timed_work& first, const host_slot& home) {
     if (!may_start(first.of.name, home))
       return nullptr;
     const auto kind = mail::kind_in(first.of.name);
@@ -235,13 +239,13 @@ private:
   name_lifecycle& life_;
   host_claims& claims_;
   fatal_trial_log fatal_trials_{in_};
+  work_query query_{in_};
   mail::channel newest_{in_.calls};
   mail::channel skipped_{in_.calls};
   mail::take::position seen_;
   std::vector<mail_lane*> gaps_; ///< the lanes with skipped messages, in the order of their turns
   std::size_t ignored_ = 0;      ///< messages of this placement that cannot run here
   std::set<std::string> lacked_;
-  instant probe_at_ = instant::min();
   instant replied_at_ = instant::min();
   instant failed_at_ = instant::min();
 };

@@ -3,6 +3,9 @@
 
 /// \file
 /// Moves the names of a host between their phases, and starts and ends their actors.
+///
+/// Invariants: a name has at most one actor, and that actor has at most one message. An attempt
+/// concludes once. `trials_.open` is the number of names whose attempt `is_on_trial`.
 
 #include <understudy/structures/mailboxes/host/name_table.hpp>
 
@@ -66,6 +69,7 @@ public:
 
   void conclude(name_place one, mail::timed_result what, instant now) {
     const auto& work = one->current->work;
+    UNDERSTUDY_ASSERT(what.of.turn == work.of.turn, "a result belongs to the current message");
     one->current->lane->policy->complete(what, work, in_.format);
     if (is_failure(what) || is_unheard_error(what, work))
       warn_of(*one, "has failed: " + std::string{what.reply.text()});
@@ -81,6 +85,7 @@ public:
   }
 
   void begin_trial(name_place one, instant now) {
+    UNDERSTUDY_ASSERT(!one->attempt.is_on_trial && !trials_.newest, "one trial begins at a time");
     one->attempt.is_on_trial = true;
     trials_ = {trials_.open + 1, &*one};
     names_.move(one, beginning, now);
@@ -101,6 +106,7 @@ public:
   // -- actors -------------------------------------------------------------------------------------
 
   void start_actor(active_name& one) {
+    UNDERSTUDY_ASSERT(!one.actor && one.attempt.loaded, "a name starts one actor, with its state");
     auto state = *std::exchange(one.attempt.loaded, std::nullopt);
     one.actor_number = ++last_actor_;
     one.is_new = true;

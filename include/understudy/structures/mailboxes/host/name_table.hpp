@@ -3,6 +3,9 @@
 
 /// \file
 /// Keeps the names of a host in one list for each phase, in the order of their arrival.
+///
+/// Invariant: each name is in the list of its phase, and all counts of phases, lanes and slots
+/// equal the numbers of such names. Only `tally` changes the counts of a name that is not idle.
 
 #include <understudy/structures/mailboxes/host/active_name.hpp>
 
@@ -58,14 +61,15 @@ public:
 
   /// The new name is idle.
   name_place add(const mail::address& name, host_slot& home, instant now) {
+    UNDERSTUDY_ASSERT(!home.closes, "a closed slot takes no name");
     const auto added = list(idle).insert(list(idle).end(), active_name{name, &home, idle, now});
     ++home.names;
     ++counts_[idle];
     return by_name_[added->name] = added;
   }
 
-  /// The name must be idle.
   void erase(name_place one) {
+    UNDERSTUDY_ASSERT(one->in == idle && !one->actor, "a name ends idle, and after its actor");
     --one->home->names;
     --counts_[idle];
     by_name_.erase(one->name);
@@ -74,6 +78,8 @@ public:
 
   /// `one->current` may change only while the name is idle.
   void move(name_place one, name_phase to, instant since) {
+    UNDERSTUDY_ASSERT(one->current || !needs_message(to), "this phase belongs to a message");
+    UNDERSTUDY_ASSERT(one->actor || (to != running && to != blocked), "a handler needs an actor");
     auto& from = list_of(*one);
     if (one->in == backing_off)
       backoffs_.erase({one->since, one->name});
@@ -87,8 +93,7 @@ public:
     list_of(*one).splice(list_of(*one).end(), from, one);
     if (to == backing_off)
       backoffs_.emplace(since, one->name);
-    if (to < lane_phase_count && !std::exchange(one->current->lane->takes_turns[to], true))
-      turns_[to].push_back(one->current->lane);
+    give_turns(*one);
   }
 
   /// Calls `use(place, position)` for the names of the call that has ended. `use` may move them.
@@ -124,17 +129,34 @@ public:
 
   // -- lanes --------------------------------------------------------------------------------------
 
-  [[nodiscard]] mail_lane& lane(const failure_policy& kind, const mail::work& of) {
+  [[nodiscard]] mail_lane& lane(const failure_policy& kind, const mail::timed_work& of) {
+    const bool has_caller = of.has_caller || of.is_pressed;
     const auto parts = wire::split_request(of.body.view());
     const auto type = std::min(parts ? parts->tag : 0, types_max);
-    const auto traits = type * 4 + (of.has_caller ? 2 : 0) + (of.is_suspect ? 1 : 0);
+    const auto traits = type * 4 + (has_caller ? 2 : 0) + (of.is_suspect ? 1 : 0);
     const auto [found, is_new] = lane_index_.try_emplace({&kind, traits});
     if (is_new) {
       found->second = &lanes_.emplace_back();
       found->second->policy = &kind;
-      found->second->has_callers = of.has_caller;
+      found->second->has_callers = has_caller;
     }
     return *found->second;
+  }
+
+  /// Moves the message of a name to another lane, if it has this turn.
+  void change_lane(name_place one, mail::turn_number turn, mail_lane& to) {
+    if (one->next && one->next->work.of.turn == turn)
+      one->next->lane = &to;
+    if (!one->current || one->current->work.of.turn != turn || one->current->lane == &to)
+      return;
+    auto& from = list_of(*one);
+    refund(*one);
+    tally(*one, SIZE_MAX);
+    one->current->lane = &to;
+    tally(*one, 1);
+    if (one->in < lane_phase_count)
+      list_of(*one).splice(list_of(*one).end(), from, one);
+    give_turns(*one);
   }
 
   /// Returns the number of lanes that had names in a phase at its last `serve_in_turns`, or since.
@@ -184,6 +206,17 @@ private:
   /// Further types of a kind share their lanes.
   static constexpr std::size_t types_max = 63;
 
+  /// A name that is always on loads its state without a message.
+  [[nodiscard]] static bool needs_message(name_phase in) {
+    return in != idle && in != resting && in != pausing && in != stopping && in != loading;
+  }
+
+  void give_turns(const active_name& one) {
+    const auto in = one.in;
+    if (in < lane_phase_count && !std::exchange(one.current->lane->takes_turns[in], true))
+      turns_[in].push_back(one.current->lane);
+  }
+
   [[nodiscard]] name_list& list_of(const active_name& one) {
     const auto in = one.in;
     return in < lane_phase_count ? one.current->lane->queues[in] : lists_[in];
@@ -202,6 +235,9 @@ private:
       one.current->lane->running += step;
     if (in == claiming || in == loading || in == ready || in == blocked)
       one.current->lane->prepared += step;
+    const auto& lane = *one.current->lane;
+    UNDERSTUDY_ASSERT(lane.running + lane.prepared <= lane.served && lane.served <= by_name_.size(),
+                      "a lane counts each of its names once");
   }
 
   std::array<name_list, phase_count> lists_;

@@ -23,11 +23,15 @@ public:
       : in_{in}, names_{names}, life_{life} {}
 
   void step(instant now) {
-    while (names_.count(concluded) > 0 && calls_.is_free(now))
+    while (names_.count(concluded) > lone_ && batches_.is_free(now))
       send(take_batch(now));
+    while (lone_ > 0 && singles_.is_free(now))
+      send(take_lone(now));
   }
 
-  [[nodiscard]] instant wake_time(instant now) const { return calls_.wake_time(now); }
+  [[nodiscard]] instant wake_time(instant now) const {
+    return std::min(batches_.wake_time(now), singles_.wake_time(now));
+  }
 
 private:
   struct batch {
@@ -35,25 +39,46 @@ private:
     std::uint32_t format = 1; ///< was in use when the batch was sent
     bool is_timed = false;
     bool submits = false;
+    bool is_lone = false;
   };
 
   [[nodiscard]] batch take_batch(instant now) {
     batch taken{.format = in_.format};
-    auto space = calls_.space();
-    for (bool is_closed = false; !is_closed && names_.count(concluded) > 0;) {
-      const auto one = names_.list(concluded).begin();
+    auto space = batches_.space();
+    auto& all = names_.list(concluded);
+    for (auto next = all.begin(); next != all.end();) {
+      const auto one = next++;
+      if (one->attempt.goes_alone)
+        continue;
       const auto& what = one->attempt.result;
       const auto size = what.size() + what.timer_bytes() + what.command.size();
-      is_closed = one->attempt.goes_alone;
-      if (!space.admits(size) || (is_closed && !taken.names.empty()))
+      if (!space.admits(size))
         break;
       space.add(size);
-      taken.is_timed = taken.is_timed || !what.timers.empty() || what.how == mail::ending::crashed;
-      taken.submits = taken.submits || !what.command.empty();
-      taken.names.push_back(one);
-      names_.move(one, finishing, now);
+      add(one, taken, now);
     }
+    UNDERSTUDY_ASSERT(!taken.names.empty(), "`lone_` counts all results that go alone");
     return taken;
+  }
+
+  [[nodiscard]] batch take_lone(instant now) {
+    auto& all = names_.list(concluded);
+    const auto one
+        = std::ranges::find_if(all, [](const auto& of) { return of.attempt.goes_alone; });
+    UNDERSTUDY_ASSERT(one != all.end(), "`lone_` counts only results that go alone");
+    --lone_;
+    one->attempt.goes_alone = false;
+    batch taken{.format = in_.format, .is_lone = true};
+    add(one, taken, now);
+    return taken;
+  }
+
+  void add(name_place one, batch& to, instant now) {
+    const auto& what = one->attempt.result;
+    to.is_timed = to.is_timed || !what.timers.empty() || what.how == mail::ending::crashed;
+    to.submits = to.submits || !what.command.empty();
+    to.names.push_back(one);
+    names_.move(one, finishing, now);
   }
 
   /// Uses the oldest command that suffices, because the watchers of all releases can read `finish`.
@@ -76,15 +101,17 @@ private:
         all.results.push_back(one->attempt.result);
     }
     using reply = typename Command::reply;
-    calls_.submit(all, in_.terms.lease,
-                  [this, sent = std::move(sent)](const expected<reply>& got, instant now) {
-                    got ? on_reply(sent, *got, now) : on_failure(sent, got.error(), now);
-                  });
+    auto& calls = sent.is_lone ? singles_ : batches_;
+    calls.submit(all, in_.terms.lease,
+                 [this, sent = std::move(sent)](const expected<reply>& got, instant now) {
+                   got ? on_reply(sent, *got, now) : on_failure(sent, got.error(), now);
+                 });
   }
 
   template <class Reply> void on_reply(const batch& sent, const Reply& got, instant now) {
-    in_.known = std::max(in_.known, calls_.index());
+    in_.known = std::max({in_.known, batches_.index(), singles_.index()});
     for (std::size_t i = 0; i < sent.names.size(); ++i) {
+      UNDERSTUDY_ASSERT(sent.names[i]->in == finishing, "only its reply moves a name of a batch");
       if constexpr (requires { got.refusals; }) {
         if (const auto& reason = got.refusals.at(i)) {
           fail_command(sent.names[i], *reason, now);
@@ -95,18 +122,20 @@ private:
     }
   }
 
-  /// The gate refuses a whole batch for one command. So each command is then sent alone.
+  /// A gate refuses or delays a whole batch for one command. So each command is then sent alone.
   void on_failure(const batch& sent, const failure& why, instant now) {
     const bool is_refused = why.code != errc::too_large && contender::is_final(why.code);
     if (is_refused && !sent.submits)
       return in_.calls.lose(); // a restore has returned to version 1
     if (is_refused && sent.names.size() == 1)
       return fail_command(sent.names[0], why.detail, now);
+    const bool splits = is_refused || why.code == errc::overloaded;
     for (const auto one : sent.names) {
       auto& own = one->attempt;
       if (why.code == errc::too_large && sent.names.size() == 1)
         own.result = {{own.result.of, mail::ending::too_large, bytes{why.detail}}};
-      own.goes_alone = own.goes_alone || (is_refused && !own.result.command.empty());
+      own.goes_alone = (splits || sent.is_lone) && !own.result.command.empty();
+      lone_ += own.goes_alone ? 1 : 0;
       names_.move(one, concluded, now);
     }
   }
@@ -136,7 +165,10 @@ private:
   host_context& in_;
   name_table& names_;
   name_lifecycle& life_;
-  mail::channel calls_{in_.calls, mail::channel::pipelined};
+  mail::channel batches_{in_.calls, mail::channel::pipelined};
+  /// For the results that go alone, so that the pauses after their failures delay no other result.
+  mail::channel singles_{in_.calls, mail::channel::pipelined};
+  std::size_t lone_ = 0; ///< concluded names that go alone
 };
 
 } // namespace understudy::structures::detail

@@ -8,12 +8,17 @@
 /// handlers as fit a `thread_slice`. So CAF's queues stay short, and a new message soon has its
 /// turn. A handler that returns makes space in the round. A new round begins when a probe has
 /// passed through those queues, because an actor in an `await` never returns.
+///
+/// Invariant: a handler begins only under a held lease and in an open slot.
 
 #include <understudy/structures/mailboxes/host/claims.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <utility>
 
 namespace understudy::structures::detail {
@@ -32,7 +37,7 @@ public:
 
   void step(instant now) {
     if (in_.is_held) {
-      names_.serve_in_turns(blocked, [&](name_place one) { return unblock(one, now); });
+      serve_blocked(now);
       do
         names_.serve_in_turns(waiting, [&](name_place one) { return admit(one, now); });
       while (names_.serve_in_turns(ready, [&](name_place one) { return run(one, now); }));
@@ -43,7 +48,20 @@ public:
       load_states();
   }
 
-  [[nodiscard]] instant wake_time(instant now) const { return loads_.wake_time(now); }
+  /// A pool does not report that the system has threads again.
+  [[nodiscard]] instant wake_time(instant now) const {
+    return std::min(loads_.wake_time(now),
+                    names_.count(blocked) > 0 ? now + thread_retry : instant::max());
+  }
+
+  /// A kind whose messages wait for a pool that has only abandoned handlers.
+  struct clog {
+    std::string kind;
+    instant since;
+    bool is_logged = false;
+  };
+
+  [[nodiscard]] std::optional<clog>& clogged() { return clog_; }
 
 private:
   /// Number of places that a lane may use for each place that stays free.
@@ -54,6 +72,9 @@ private:
   /// Maximum number of names of a lane without callers that are before or after their handlers. A
   /// caller's message shares the calls to the cluster with them, and waits for all that precede it.
   static constexpr std::size_t in_transit_max = 128;
+
+  /// Time after which a blocked handler asks for a thread again.
+  static constexpr interval thread_retry = std::chrono::milliseconds{250};
 
   bool admit(name_place one, instant now) {
     const auto& lane = *one->current->lane;
@@ -77,6 +98,7 @@ private:
                        / static_cast<interval::rep>(names_.lanes_in(ready));
     if (lane.charged > interval{0} && lane.charged + cost > share)
       return false;
+    UNDERSTUDY_ASSERT(in_.is_held && !one->home->closes, "a handler begins in an open slot");
     if (!one->actor)
       life_.start_actor(*one);
     names_.move(one, running, now);
@@ -86,11 +108,20 @@ private:
     return true;
   }
 
-  bool unblock(name_place one, instant now) {
-    if (!one->actor->take_thread())
-      return false;
-    names_.move(one, running, now);
-    return true;
+  void serve_blocked(instant now) {
+    const active_name* stuck = nullptr;
+    names_.serve_in_turns(blocked, [&](name_place one) {
+      const bool begins = one->actor->take_thread();
+      if (begins)
+        names_.move(one, running, now);
+      else if (one->actor->waits_in_vain())
+        stuck = &*one;
+      return begins;
+    });
+    if (!stuck)
+      clog_.reset();
+    else if (!clog_)
+      clog_ = clog{std::string{mail::kind_in(stuck->name)}, now};
   }
 
   void load_states() {
@@ -126,6 +157,7 @@ private:
   name_lifecycle& life_;
   const host_claims& claims_;
   mail::channel loads_{in_.calls};
+  std::optional<clog> clog_;
   bool is_probing_ = false;
 };
 

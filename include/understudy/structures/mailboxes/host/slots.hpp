@@ -3,6 +3,9 @@
 
 /// \file
 /// Follows the slots of one host, and hands over those that it must give up.
+///
+/// Under one token a slot is open, then closed, and then returned. It never opens again. Only a
+/// slot without names is returned, so no handler runs in a slot that another host may have.
 
 #include <understudy/structures/mailboxes/host_calls.hpp>
 
@@ -42,7 +45,7 @@ public:
   }
 
   /// Takes a new placement, and returns the slots that the host has gained.
-  slot_set follow(const mail::take_timed::reply& got, instant now) {
+  slot_set follow(const mail::take_full::reply& got, instant now) {
     slot_set gained;
     has_surplus_ = is_closing_ = false;
     for (std::size_t i = 0; i < mail::slot_count; ++i) {
@@ -101,8 +104,10 @@ public:
       return;
     returns_.submit(batch, in_.terms.lease, [this, batch](const expected<bool>& got, instant) {
       for (auto& one : all_)
-        one.is_returned
-            = one.is_returned || (got && std::ranges::count(batch.slots, one.token) > 0);
+        if (got && std::ranges::count(batch.slots, one.token) > 0) {
+          UNDERSTUDY_ASSERT(one.closes && one.names == 0, "a closed slot takes no name");
+          one.is_returned = true;
+        }
     });
   }
 

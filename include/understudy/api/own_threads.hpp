@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Starts tasks and actors in threads of their own, for whose end the actor system waits.
+///
+/// The process may have reached its limit of threads. The work then shares the threads of CAF.
+
+#include <understudy/api/caf_version.hpp>
+#include <understudy/core/tools/thread_room.hpp>
+
+#include <functional>
+#include <memory>
+#include <system_error>
+#include <utility>
+
+namespace understudy::detail {
+
+/// Returns false if no thread can start. `task` is then unchanged.
+[[nodiscard]] inline bool try_in_thread(caf::actor_system& system, std::function<void()>& task) {
+  const auto shared = std::make_shared<std::function<void()>>(std::exchange(task, nullptr));
+  try {
+    const auto alone = thread_room::lock();
+    system.spawn<caf::detached>([shared] { std::exchange(*shared, nullptr)(); });
+    return true;
+  } catch (const std::system_error&) {
+#if !UNDERSTUDY_CAF_1 // it has counted the actor and its thread, and would wait for both for ever
+    system.registry().dec_running();
+    system.dec_detached_threads();
+#endif
+    task = std::exchange(*shared, nullptr);
+    return false;
+  }
+}
+
+/// Runs a task that may block.
+inline void run_in_thread(caf::actor_system& system, std::function<void()> task) {
+  if (!try_in_thread(system, task))
+    system.spawn([task = std::move(task)]() mutable { std::exchange(task, nullptr)(); });
+}
+
+/// Starts an actor. CAF 0.17 never destroys one whose thread fails to start, so a trial comes
+/// first.
+template <class Actor, class... Args>
+[[nodiscard]] auto spawn_in_thread(caf::actor_system& system, Args&&... args) {
+  if (const auto alone = thread_room::lock(); thread_room::count_free(1) > 0)
+    return system.spawn<Actor, caf::detached>(std::forward<Args>(args)...);
+  return system.spawn<Actor>(std::forward<Args>(args)...);
+}
+
+} // namespace understudy::detail

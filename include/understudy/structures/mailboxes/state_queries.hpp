@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Runs the queries of all callers on one stored state. It decodes the state once, and runs equal
+/// queries once.
+
+#include <understudy/core/digest.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/core/letter_port.hpp>
+#include <understudy/structures/mailboxes/requests.hpp>
+
+#include <cstdint>
+#include <exception>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+class state_queries {
+public:
+  struct tagged_reply {
+    bytes body = {};
+    std::uint64_t tag = 0;
+  };
+
+  /// `stored` must outlive this object.
+  explicit state_queries(const std::optional<mail::payload>& stored) : stored_{stored} {}
+
+  [[nodiscard]] const expected<tagged_reply>& run(const understudy::detail::name_query& what) {
+    if (what.answer != opener_) { // two types of one process can have the same kind_name
+      opener_ = what.answer;
+      state_ = guarded([&] { return opener_(stored_ ? &stored_->data : nullptr); });
+      replies_.clear();
+    }
+    const auto [found, is_new] = replies_.try_emplace(std::string{what.asked.body.text()});
+    if (is_new)
+      found->second = reply_to(what.asked.body);
+    return found->second;
+  }
+
+private:
+  template <class Step> [[nodiscard]] static auto guarded(Step step) -> decltype(step()) {
+    try {
+      return step();
+    } catch (const std::exception& e) {
+      return fail(errc::rejected, std::string{"the query threw: "} + e.what());
+    } catch (...) {
+      return fail(errc::rejected, "the query threw");
+    }
+  }
+
+  [[nodiscard]] expected<tagged_reply> reply_to(const bytes& asked) const {
+    if (!state_)
+      return tl::unexpected{state_.error()};
+    return guarded([&] { return (*state_)(asked); }).map([](const bytes& body) {
+      return tagged_reply{body, digest_of(body.view())};
+    });
+  }
+
+  const std::optional<mail::payload>& stored_;
+  understudy::detail::state_answerer opener_ = nullptr;
+  expected<understudy::detail::opened_state> state_;
+  std::map<std::string, expected<tagged_reply>> replies_; ///< by the bytes of the query
+};
+
+} // namespace understudy::structures::detail

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Gives a host of `mailboxes` its slots and its new work, for each version of the query `take`.
+
+#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/mail_store.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+class work_finder {
+public:
+  /// `since` is the version of the query. With 1, the host gets a contested slot only at the end of
+  /// the old lease.
+  [[nodiscard]] static mail::take_full::reply find(const mail_store& in, const mail::take& q,
+                                                   std::uint32_t since, log_time now) {
+    work_finder one{in, q, since, now};
+    one.add_placement();
+    if (one.host_)
+      one.add_messages(q.count);
+    return std::move(one.found_);
+  }
+
+private:
+  /// Maximum number of messages that one query looks at, including those of other hosts.
+  static constexpr std::size_t scan_max = 32 * mail::batch_max;
+
+  work_finder(const mail_store& in, const mail::take& q, std::uint32_t since, log_time now)
+      : in_{in}, host_{in.slots.host_with(q.host)}, since_{since}, now_{now},
+        found_{.seen = q.seen, .version = in.version, .format = in.format} {}
+
+  void add_placement() {
+    for (const auto& [id, one] : in_.slots.hosts())
+      found_.other_hosts += id != host_ && !one.leaves ? 1 : 0;
+    if (found_.seen.placement == in_.slots.placement())
+      return;
+    found_.slots = in_.slots.shares_of(host_);
+    found_.seen = {in_.slots.placement()};
+    for (const auto& one : in_.takeovers.contests()) {
+      found_.contested.push_back(one.first);
+      if (since_ < 2)
+        found_.slots[one.first] = {};
+    }
+  }
+
+  /// Follows the turns and the presses together, so one position serves both.
+  void add_messages(std::uint64_t count) {
+    const auto& all = in_.messages.first();
+    const auto& presses = in_.messages.presses();
+    const auto start = found_.seen.turn;
+    auto next = all.upper_bound(start);
+    auto press = since_ >= 4 ? presses.upper_bound(start.value) : presses.end();
+    for (auto left = scan_max; next != all.end() || press != presses.end(); --left) {
+      if (left == 0 || size_ > mail::batch_bytes_max || found_.first.size() >= count) {
+        found_.has_more = true;
+        return;
+      }
+      if (press != presses.end() && (next == all.end() || press->first < next->first.value)) {
+        if (const auto turn = in_.messages.mailbox_of(press->second).turn; turn <= start)
+          add(found_.pressed, turn, all.at(turn));
+        found_.seen.turn = {(press++)->first};
+      } else if (since_ < 4 || in_.messages.salt_of(next->second.id)) {
+        add(found_.first, next->first, next->second);
+        found_.seen.turn = (next++)->first;
+      } else {
+        return; // the next renewal of a lease draws the salt
+      }
+    }
+  }
+
+  /// Ignores a message that this host must not run now.
+  void add(std::vector<mail::full_work>& to, mail::turn_number turn,
+           const mail::stored_message& one) {
+    const auto& name = one.what.to;
+    const auto& slot = in_.slots.of(name);
+    const auto* contest = in_.takeovers.contest_of(name);
+    const bool is_suspect = one.is_suspect || turn <= slot.suspect_through;
+    const bool waits = contest && (since_ < 2 || (is_suspect && contest->defers_trials));
+    if (slot.owner != host_ || one.pauses() || waits)
+      return;
+    size_ += one.what.size();
+    const bool has_caller = static_cast<bool>(one.caller);
+    mail::work what{{name, slot.token, turn}, one.id, one.what.body.data, has_caller, is_suspect};
+    to.push_back({{std::move(what), in_.age_of(one.arrived, now_), one.attempts, one.deferrals,
+                   !in_.states.contains(name), in_.messages.salt_of(one.id).value_or(0),
+                   !has_caller && in_.messages.mailbox_of(name).later_callers > 0}});
+  }
+
+  const mail_store& in_;
+  holder_id host_;
+  std::uint32_t since_;
+  log_time now_;
+  mail::take_full::reply found_;
+  std::uint64_t size_ = 0;
+};
+
+} // namespace understudy::structures::detail

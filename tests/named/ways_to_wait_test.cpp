@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A table: each way to wait in C++ is a row, and each event that meets a waiter is a column. A new
+// way adds a row to `all_ways`, and a new event adds a test that calls `for_each_way`.
+// tests/service/ways_to_wait has the same columns for HTTP.
+
+#include <understudy/coordination/lock_client.hpp>
+#include <understudy/coordination/queue_client.hpp>
+#include <understudy/named.hpp>
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/counters.hpp>
+
+#include <doctest/doctest.h>
+
+#include "coordination/support/small_cluster.hpp"
+#include "support/eventually.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ways_to_wait_test {
+
+using namespace coordination_support;
+using namespace understudy::structures;
+using namespace std::chrono_literals;
+
+struct bell {
+  static constexpr std::string_view kind_name = "bell";
+  struct ring {};
+  struct has_rung {
+    using reply = bool;
+  };
+  using messages = commands<ring>;
+  using queries = understudy::queries<has_rung>;
+  [[nodiscard]] bool query(has_rung) const { return rung; }
+
+  bool rung = false;
+  template <class Archive> void serialize(Archive& archive) { archive(rung); }
+};
+
+struct marks : as_member<1, counters<>, 2> {};
+struct doors : as_member<2, locks<>, 2> {};
+struct jobs : as_member<3, queue<>, 3> {};
+struct bells : as_member<4, mailboxes, 4> {};
+struct site : combined<site, marks, doors, jobs, bells> {};
+
+} // namespace ways_to_wait_test
+
+UNDERSTUDY_MESSAGES_OF(ways_to_wait_test_messages, ways_to_wait_test::site, ways_to_wait_test::bell)
+
+namespace ways_to_wait_test {
+
+/// Takes the code of a wait, which is `none` if the awaited thing has happened.
+using ending = std::function<void(errc)>;
+
+template <class T> errc code_of(const expected<T>& result) {
+  return result ? errc::none : result.error().code;
+}
+
+struct wait_terms {
+  caf::actor_system& system;
+  caller<site> at;
+  interval limit;
+  std::stop_token stop;
+};
+
+struct way {
+  const char* name;
+  std::function<void(const wait_terms&, const ending&)> wait;
+  /// Lets so many waiters end.
+  std::function<void(const wait_terms&, std::uint64_t)> release;
+  /// Returns the length of the line. Empty if the cluster does not know the waiters.
+  std::function<std::uint64_t(const caller<site>&)> line = {};
+  /// A watcher and a waiter in a line keep trying without a leader, and fail at their limit.
+  interval cut_off_limit = 1h;
+};
+
+void wait_for_mark(const wait_terms& how, const ending& then) {
+  how.at.member<marks>().watch({1}).async_next({}, how.limit).then([then](const auto& got) {
+    then(got && got->empty() ? errc::not_applied : code_of(got)); // "nothing has changed"
+  });
+}
+
+void wait_for_door(const wait_terms& how, const ending& then) {
+  lock_client{how.system, how.at.member<doors>()}
+      .async_acquire({}, {.key = "door", .lease = 10min, .wait = how.limit}, how.stop)
+      .then([then](const auto& got) { then(code_of(got)); });
+}
+
+void wait_for_job(const wait_terms& how, const ending& then) {
+  queue_client{how.system, how.at.member<jobs>()}
+      .async_take({}, {.keys = {"mail"}, .wait = how.limit, .lease = 10min}, how.stop)
+      .then([then](const auto& got) {
+        if (got)
+          got->acknowledge();
+        then(code_of(got));
+      });
+}
+
+void wait_for_bell(const wait_terms& how, const ending& then) {
+  named_client{how.system, how.at.member<bells>()}
+      .async_wait_for_change<bell>({}, "a", bell::has_rung{}, false, how.limit, how.stop)
+      .then([then](const auto& got) { then(code_of(got)); });
+}
+
+void set_mark(const wait_terms& how, std::uint64_t) {
+  REQUIRE(got(how.at.member<marks>().submit(counters<>::add{"mark"})));
+}
+
+void open_door(const wait_terms& how, std::uint64_t) {
+  REQUIRE(got(how.at.member<doors>().submit(locks<>::release{"door", {1}})));
+}
+
+void push_jobs(const wait_terms& how, std::uint64_t count) {
+  std::vector<std::future<expected<queue<>::push::reply>>> all;
+  while (all.size() < count)
+    all.push_back(how.at.member<jobs>().submit(queue<>::push{"mail"}));
+  CHECK(std::ranges::all_of(all, [](auto& one) { return got(std::move(one)).has_value(); }));
+}
+
+void ring_bell(const wait_terms& how, std::uint64_t) {
+  const auto serve = [](caf::event_based_actor*, const named<bell>& me) {
+    return me.behavior([me](bell::ring) { me.state().rung = true; });
+  };
+  const auto host
+      = spawn_host(how.system, how.at.member<bells>(), {kind<bell>(serve)}, {.log = {}});
+  REQUIRE(got(named_client{how.system, how.at.member<bells>()}.request<bell>("a", bell::ring{})));
+  host.value().stop().wait();
+}
+
+std::vector<way> all_ways() {
+  const auto at_door = [](const caller<site>& at) {
+    return got(at.member<doors>().query(locks<>::describe{"door"})).value().waiters;
+  };
+  const auto at_queue = [](const caller<site>& at) {
+    return got(at.member<jobs>().query(queue<>::count{"mail"})).value().waiters;
+  };
+  return {{"a watcher", wait_for_mark, set_mark, {}, 5s},
+          {"a lock", wait_for_door, open_door, at_door, 5s},
+          {"a job", wait_for_job, push_jobs, at_queue, 5s},
+          {"a named actor", wait_for_bell, ring_bell}};
+}
+
+/// The waiters call the second of three voters. The first one leads.
+struct scene : small_cluster<site> {
+  explicit scene(way chosen) : by{std::move(chosen)} {
+    REQUIRE(got(first.member<doors>().submit(locks<>::acquire{"door", {1}, 1h})));
+  }
+
+  /// Returns once the waiters have begun.
+  std::vector<std::future<errc>> wait(std::uint64_t count, interval limit = 1h,
+                                      const std::stop_token& stop = {}) {
+    const auto before = by.line ? by.line(own()) : 0;
+    std::vector<std::future<errc>> all;
+    while (all.size() < count) {
+      const auto result = std::make_shared<std::promise<errc>>();
+      all.push_back(result->get_future());
+      by.wait({system, own(), limit, stop}, [result](errc code) { result->set_value(code); });
+    }
+    REQUIRE(got(names.query<bell>("a", bell::has_rung{}))); // follows the reads of the waiters
+    REQUIRE(test_support::eventually([&] {
+      return !by.line || by.line(own()) == before + count
+             || all[0].wait_for(0s) == std::future_status::ready;
+    }));
+    return all;
+  }
+
+  void release(std::uint64_t count) { by.release({system, others[1], {}, {}}, count); }
+  [[nodiscard]] const node<site>& own() const { return others[0]; }
+
+  const way by;
+  std::vector<node<site>> others = add_voters();
+  named_client names{system, own().member<bells>()};
+};
+
+void for_each_way(const std::function<void(scene&)>& test) {
+  for (const auto& one : all_ways()) {
+    const std::string row = one.name;
+    CAPTURE(row);
+    scene in{one};
+    test(in);
+  }
+}
+
+TEST_CASE("each way to wait fails at a node that has lost the other voters") {
+  for_each_way([](scene& in) {
+    auto open = in.wait(1, in.by.cut_off_limit);
+    in.first.stop();
+    in.others[1].stop();
+    const auto code = got(std::move(open[0]));
+    CHECK((code == errc::no_leader || (code == errc::timed_out && in.by.cut_off_limit < 1h)));
+  });
+}
+
+TEST_CASE("each way to wait outlasts a change of the leader") {
+  for_each_way([](scene& in) {
+    auto open = in.wait(1);
+    REQUIRE(got(in.first.leave()));
+    in.release(1);
+    CHECK(got(std::move(open[0])) == errc::none);
+  });
+}
+
+TEST_CASE("each way to wait ends with its node") {
+  for_each_way([](scene& in) {
+    auto open = in.wait(1);
+    REQUIRE(got(in.own().leave()));
+    CHECK(got(std::move(open[0])) == errc::stopped);
+  });
+}
+
+TEST_CASE("in each way to wait, a caller that has gone takes nothing from the next one") {
+  for_each_way([](scene& in) {
+    std::stop_source gone;
+    static_cast<void>(in.wait(1, 1h, gone.get_token()));
+    auto next = in.wait(1);
+    gone.request_stop();
+    CHECK(test_support::eventually([&] { return !in.by.line || in.by.line(in.own()) == 1; }));
+    in.release(1);
+    CHECK(got(std::move(next[0])) == errc::none);
+  });
+}
+
+TEST_CASE("each way to wait serves 1,000 waiters") {
+  for_each_way([](scene& in) {
+    auto all = in.wait(1'000);
+    in.release(1'000);
+    CHECK(std::ranges::count_if(all, [](auto& one) { return got(std::move(one)) == errc::none; })
+          == 1'000);
+  });
+}
+
+} // namespace ways_to_wait_test
