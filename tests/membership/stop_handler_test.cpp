@@ -58,7 +58,7 @@ TEST_CASE("a crashed voter loses its seat early if the majority of a stop needs 
   b.crash(5);
   for (const auto id : {1U, 2U, 3U})
     b.ask(id, stop_announced{});
-  b.run(3s);
+  b.run(8500ms);
   CHECK(b.voters().size() == 3);
   CHECK(detail::is_among(b.voters(), member_id{6}));
   CHECK(detail::is_among(b.voters(), member_id{7}));

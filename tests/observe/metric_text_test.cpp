@@ -45,14 +45,14 @@ TEST_CASE("no text in a label or a help can break a line") {
 
 TEST_CASE("the buckets of a histogram are cumulative, and end with the sum and the count") {
   latency_histogram h;
-  h.add(4s, 2);
-  h.add(1min);
+  h.add(10min, 2);
+  h.add(2h);
   CHECK(text_of({"a{x}", metric_kind::histogram, "", "", {{{"1"}, h}}}).ends_with(R"(
-a_bucket{x="1",le="2.5"} 0
-a_bucket{x="1",le="5"} 2
-a_bucket{x="1",le="10"} 2
+a_bucket{x="1",le="300"} 0
+a_bucket{x="1",le="900"} 2
+a_bucket{x="1",le="3600"} 2
 a_bucket{x="1",le="+Inf"} 3
-a_sum{x="1"} 68
+a_sum{x="1"} 8400
 a_count{x="1"} 3
 )"));
 }

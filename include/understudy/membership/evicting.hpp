@@ -26,7 +26,6 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/membership/leaving/remainder.hpp>
 #include <understudy/membership/leaving/replaced.hpp>
-#include <understudy/membership/leaving/stop_handler.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/plan.hpp>
@@ -219,20 +218,20 @@ private:
     if (detail::is_among(replaced_, who.id) && is_replaced(*options_, s, who))
       return ground{"is gone: " + who.name + " has rejoined as a new member, and the old one was "
                     + "silent for " + in_ms(silence(who, s))};
-    if (holds_up_a_stop(who, s))
-      return ground{"is silent, and a running member needs its seat before the other voters stop"};
+    if (const auto next = holds_up_a_stop(who, s) ? ready_successor(who, s) : member_id{})
+      return inherited("is silent while the other voters stop", next, s);
     return std::nullopt;
   }
 
   /// Returns true if the running members are enough for a majority after a stop, but silent voters
-  /// such as `who` hold the seats for it. Their usual timeout would outlast the stop.
+  /// such as `who` hold the seats for it. Their usual timeout can outlast the stop, so three
+  /// quarters of it suffice.
   [[nodiscard]] bool holds_up_a_stop(const member& who, const monitor_context& s) const {
     const auto& in = s.roster();
-    const auto runs = [&](member_id id) { return !detail::is_silent(*options_, s, *find(in, id)); };
-    if (detail::is_in_contact(s.view, who.id) || !has_vote(in, who.id) || !in_line(who)
-        || detail::stopping_voters(in).empty() || runs(who.id)
-        || s.now < detail::stop_handler::gathered_at(s))
+    if (!may_go(who, s) || silence(who, s) < evict_after(s) * 3 / 4
+        || detail::stopping_voters(in).empty())
       return false;
+    const auto runs = [&](member_id id) { return !detail::is_silent(*options_, s, *find(in, id)); };
     const auto running = static_cast<std::size_t>(std::ranges::count_if(detail::sitting(in), runs));
     return 2 * (running + open_seats(in)) <= detail::floor_of_stops(in)
            && detail::remainder_suffices(in, runs);

@@ -55,18 +55,6 @@ public:
 
   [[nodiscard]] bool is_busy(const core_view& view) const { return slot_.is_open(view); }
 
-  /// Returns the time at which the leader stops waiting for further marks.
-  [[nodiscard]] static instant gathered_at(const monitor_context& s) {
-    auto first = s.now;
-    instant newest = {};
-    for (const auto& [id, since] : s.signs.stops()) {
-      newest = std::max(newest, since);
-      if (has_vote(s.roster(), id))
-        first = std::min(first, since);
-    }
-    return std::min(newest + gathering, first + gathering_max);
-  }
-
   /// Returns true if the seats of the stopping voters have to pass now. A voter has drained its
   /// callers, or the stops would take the majority with them. That case cannot wait for the drain,
   /// because a scheduler may kill the nodes at any moment.
@@ -122,6 +110,18 @@ private:
   /// no seat should pass between them.
   static constexpr interval gathering = std::chrono::seconds{1};
   static constexpr interval gathering_max = std::chrono::seconds{2};
+
+  /// Returns the time at which the leader stops waiting for further marks.
+  [[nodiscard]] static instant gathered_at(const monitor_context& s) {
+    auto first = s.now;
+    instant newest = {};
+    for (const auto& [id, since] : s.signs.stops()) {
+      newest = std::max(newest, since);
+      if (has_vote(s.roster(), id))
+        first = std::min(first, since);
+    }
+    return std::min(newest + gathering, first + gathering_max);
+  }
 
   /// Only a member that has seen its mark can have returned. Other reports may be from before it.
   [[nodiscard]] bool contradicts(const stop_report& what, const member& who) const {
