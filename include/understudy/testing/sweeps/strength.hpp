@@ -59,11 +59,11 @@ template <class Predicate>
   auto running = in.voters;
   std::erase_if(running, [&](member_id id) { return !runs(id); });
   const auto fresh = founding_voters(in, line);
-  const auto wanted = strength_of(in, fresh.size(), fresh);
+  const auto when_new = strength_of(in, fresh.size(), fresh);
   const auto found = strength_of(in, in.voters.size(), running);
-  if (found.crashes < wanted.crashes)
+  if (found.crashes < when_new.crashes)
     return "the cluster survives fewer crashes than a new one";
-  if (fresh.size() >= least_unannounced(in.rules) && wanted.any_zone && !found.any_zone)
+  if (fresh.size() >= least_unannounced(in.rules) && when_new.any_zone && !found.any_zone)
     return "a new cluster would survive the loss of any zone, and this one does not";
   return {};
 }
