@@ -107,6 +107,12 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full. Free some space."
 
+      - alert: UnderstudyFilesLost
+        expr: understudy_files_lost == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Files of {{ $labels.instance }} were removed. Take a backup before you restart it."
+
       - alert: UnderstudySnapshotFails
         expr: understudy_snapshot_failures > 0
         for: 1m

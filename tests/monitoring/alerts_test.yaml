@@ -305,6 +305,19 @@ tests:
               summary: The disk of a is full. Free some space.
       - {alertname: UnderstudyDiskFull, eval_time: 3m, exp_alerts: []}
 
+  - name: lost files fire at once
+    interval: 1m
+    input_series:
+      - {series: 'understudy_files_lost{job="understudy",instance="a"}', values: 0 1}
+    alert_rule_test:
+      - {alertname: UnderstudyFilesLost, eval_time: 0m, exp_alerts: []}
+      - alertname: UnderstudyFilesLost
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: understudy, instance: a}
+            exp_annotations:
+              summary: Files of a were removed. Take a backup before you restart it.
+
   - name: failed snapshots fire until an attempt succeeds
     interval: 1m
     input_series:

@@ -29,8 +29,8 @@ hello node_of_version(std::uint64_t id, std::uint32_t version) {
   return made;
 }
 
-trust_options with_key() {
-  const std::string text(32, 'k');
+trust_options with_key(char letter = 'k') {
+  const std::string text(32, letter);
   return {.key = *security::cluster_key::from(security::secret{std::as_bytes(std::span{text})})};
 }
 
@@ -216,6 +216,20 @@ TEST_CASE("a certificate is told of before the hello") {
   introduction a{node(1), side::opener, {}};
   REQUIRE(a.received(protocol::encode(node(2))));
   CHECK_THROWS_AS(a.certified({"n2"}), invariant_broken);
+}
+
+TEST_CASE("an acceptor with a second key proves the key of the opener, and refuses a third") {
+  auto both = with_key('a');
+  both.second_key = with_key('b').key;
+  for (const char letter : {'a', 'b', 'c'}) {
+    introduction opener{node(1), side::opener, with_key(letter)};
+    introduction acceptor{node(2), side::acceptor, both};
+    REQUIRE(acceptor.received(opener.opening()));
+    const auto reply = acceptor.received(opener.received(acceptor.opening())->front());
+    REQUIRE(reply.has_value() == (letter != 'c'));
+    if (reply)
+      CHECK(opener.received(reply->front()));
+  }
 }
 
 } // namespace introduction_test

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/recovery/backup.hpp>
+#include <understudy/recovery/remains_image.hpp>
 
 #include <doctest/doctest.h>
 
@@ -74,6 +75,17 @@ TEST_CASE("a backup before an entry needs that entry in the log, and data before
   CHECK(backup_before(lagging_node(), {9}).error().code == errc::stale);
   const remains founder{.kept = {.entries = {entry_of(1, 1, made_of({1}, {1}))}}};
   CHECK(backup_before(founder, {1}).error().detail == "the cluster has no data before entry 1");
+}
+
+TEST_CASE("a file keeps the failed command apart from its log") {
+  const command fatal{.session = {4}, .body = bytes{"fatal"}};
+  const remains all{.kept = {.entries = {entry_of(1, 1, made_of({1}, {1})),
+                                         entry_of(2, 1),
+                                         {{3}, {1}, {}, share(fatal)}}}};
+  const auto read = decode_remains(encode_remains(backup_before(all, {3}).value()).view()).value();
+  CHECK(read.last().index == log_index{2});
+  REQUIRE(read.failed);
+  CHECK(*read.failed->as<command>() == fatal);
 }
 
 } // namespace backup_test

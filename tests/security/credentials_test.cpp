@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/security/credentials.hpp>
+#include <understudy/security/file_changes.hpp>
 #include <understudy/security/tls_session.hpp>
 
 #include <doctest/doctest.h>
@@ -8,6 +9,7 @@
 #include "support/scratch.hpp"
 
 #include <atomic>
+#include <future>
 #include <string>
 #include <thread>
 #include <vector>
@@ -142,6 +144,31 @@ TEST_CASE("sessions begin on one thread while files are read again on others") {
   for (auto& t : threads)
     t.join();
   CHECK(all_good);
+}
+
+TEST_CASE("files count as renewed once they have stopped changing") {
+  const shelf s;
+  security::detail::file_changes changes{{s.files.certificate, s.files.key}};
+  changes.note_reading();
+  CHECK_FALSE(changes.are_renewed());
+  CHECK_FALSE(changes.are_renewed());
+  s.renew("a-longer-name-than-before");
+  CHECK_FALSE(changes.are_renewed());
+  CHECK(changes.are_renewed());
+  changes.note_reading();
+  CHECK_FALSE(changes.are_renewed());
+}
+
+TEST_CASE("credentials that follow their files renew themselves in one thread") {
+  const shelf s;
+  const auto shown = *credentials::load(s.files);
+  s.renew("a-longer-name-than-before");
+  std::promise<bool> renewed;
+  const auto watch
+      = shown.follow_files([&](const auto& done) { renewed.set_value(done.has_value()); });
+  CHECK(shown.follow_files({}).value() == watch.value());
+  CHECK(renewed.get_future().get());
+  CHECK(names_shown(shown, shown) == names{"a-longer-name-than-before"});
 }
 
 } // namespace credentials_test

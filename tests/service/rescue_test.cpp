@@ -4,7 +4,9 @@
 #include <doctest/doctest.h>
 
 #include "service/support/bank.hpp"
+#include "support/mounted.hpp"
 
+#include <filesystem>
 #include <string>
 
 namespace rescue_test {
@@ -105,6 +107,19 @@ TEST_CASE_FIXTURE(banks, "a node that cannot write snapshots serves, and stores 
   const auto stored = open_remains(files.path("c")).value();
   REQUIRE(stored.kept.base);
   CHECK(got(start({.name = "new", .recover = stored}).query(bank::totals{})).value().first >= 5);
+}
+
+TEST_CASE_FIXTURE(banks, "a cluster is recovered from a read-only disk") {
+  const test_support::mounted disk{files, "size=128m"};
+  if (!disk)
+    return;
+  await_ready(start({.name = "a"}));
+  REQUIRE(got(running[0].submit(bank::withdraw{5}, patience)) == 5);
+  CHECK(open_remains(files.path("a")).error().code == errc::storage_in_use);
+  stop_all();
+  std::filesystem::copy(files.path("a"), disk.path(), std::filesystem::copy_options::recursive);
+  REQUIRE(disk.make_read_only());
+  expect_restores(disk.path());
 }
 
 } // namespace rescue_test

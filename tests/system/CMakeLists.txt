@@ -67,6 +67,12 @@ understudy_test(example.callers_service
 understudy_test(processes.ways_to_wait
   "${tests}/service/ways_to_wait" ${node} $<TARGET_FILE:callers_service>)
 
+add_executable(bad_day_service "${tests}/service/bad_day_service.cpp")
+understudy_program(bad_day_service understudy_public_code)
+target_link_libraries(bad_day_service PRIVATE understudy::compiled_service)
+understudy_test(processes.bad_day
+  "${tests}/service/bad_day" $<TARGET_FILE:bad_day_service> ${nodectl})
+
 add_executable(few_threads "${tests}/named/few_threads.cpp")
 understudy_program(few_threads understudy_public_code)
 target_link_libraries(few_threads PRIVATE understudy_test_main)

@@ -56,6 +56,7 @@ private:
 int main(int argc, char** argv) {
   using namespace node_program;
   auto options = default_options();
+  options.admin.api = understudy::describe<store_machine>();
   options.admin.routes = [](const route_context& in) {
     return_freed_memory(); // a restore has built the table twice
     return std::make_unique<store_routes>(in);

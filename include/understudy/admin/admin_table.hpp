@@ -27,6 +27,8 @@ inline constexpr const char* remains_type_2 = "application/vnd.understudy.remain
 inline constexpr const char* protocol_header = "Understudy-Protocol";
 /// The header with the approximate size of such a response, in bytes.
 inline constexpr const char* estimated_length_header = "Estimated-Length";
+/// The header with the reason why a restore from such a response may fail.
+inline constexpr const char* warning_header = "Understudy-Warning";
 
 /// Begins the paths that show or change the data of a service.
 inline constexpr std::string_view admin_data_path = "/admin/data/";

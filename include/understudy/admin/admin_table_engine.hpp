@@ -91,9 +91,14 @@ inline void take_snapshot(const admin_call& call) {
 /// Sends the result of `make`, which may wait for the disk.
 inline void send_made(const admin_call& call, std::function<expected<understudy::remains>()> make) {
   auto open = [make = std::move(make), accept = call.asked.header("Accept").value_or(""),
-               knows = protocol_of_caller(call.asked)] {
+               knows = protocol_of_caller(call.asked),
+               is_doubtful = call.before.measures.core.snapshot_failures > 0] {
     auto answer = make().and_then(
         [&](understudy::remains&& data) { return remains_answer(std::move(data), accept, knows); });
+    if (answer && is_doubtful)
+      answer->headers.emplace_back(
+          warning_header, "the node cannot write a snapshot, which a restore needs too. Run the "
+                          "service with --verify before you rely on this file");
     return answer ? std::move(*answer) : error_answer(answer.error());
   };
   call.node.read_files(std::move(open), call.reply);

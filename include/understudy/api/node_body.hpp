@@ -32,6 +32,7 @@
 
 namespace understudy {
 
+struct machine_kind;
 struct member_handles;
 struct node_context;
 class incarnations;
@@ -68,6 +69,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
   [[nodiscard]] std::shared_ptr<const node_body> newest() const;
 
   [[nodiscard]] member_id id() const;
+  [[nodiscard]] const machine_kind& kind() const;
   [[nodiscard]] contact address() const;
   [[nodiscard]] node_status status() const;
   [[nodiscard]] expected<node_status>

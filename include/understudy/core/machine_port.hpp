@@ -100,6 +100,9 @@ public:
   [[nodiscard]] virtual bytes take_report() { return {}; }
   /// Returns none unless the command of the last `apply` can carry other commands.
   [[nodiscard]] virtual std::optional<carried_commands> take_carried() { return std::nullopt; }
+  /// Sets aside the stored work that would send a command again, if the command throws. It does not
+  /// apply the command.
+  virtual void defuse(const bytes& /*command*/, const applied_at&) {}
   [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
 
   /// Returns the earliest deadline, if there is one.

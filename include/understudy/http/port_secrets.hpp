@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/http/port_options.hpp>
 #include <understudy/http/token_file.hpp>
+#include <understudy/security/file_changes.hpp>
 #include <understudy/security/tls_context.hpp>
 
 #include <openssl/crypto.h>
@@ -36,6 +37,8 @@ public:
   /// Reads the files. If a file is invalid, its previous content stays in use. An invalid file
   /// never prevents the change of another file.
   [[nodiscard]] expected<void> load() {
+    const std::lock_guard loading{of_load_}; // the files that were read last must be in use
+    changes_.note_reading();
     expected<void> all;
     for (const auto& one : {load_tokens(from_.read_token_file, read_tokens_),
                             load_tokens(from_.token_file, full_tokens_), load_certificate()})
@@ -45,6 +48,9 @@ public:
         all.error().detail += "; " + one.error().detail;
     return all;
   }
+
+  /// Returns true if `load` is due: see `file_changes`.
+  [[nodiscard]] bool are_renewed() { return changes_.are_renewed(); }
 
   [[nodiscard]] const port_options& options() const { return from_; }
   [[nodiscard]] bool demands_tls() const { return !from_.certificate.empty(); }
@@ -103,6 +109,9 @@ private:
   }
 
   const port_options from_;
+  security::detail::file_changes changes_{
+      {from_.certificate, from_.key, from_.token_file, from_.read_token_file}};
+  std::mutex of_load_;
   mutable std::mutex mutex_;
   std::shared_ptr<const tls_context> certificate_;
   std::vector<std::string> read_tokens_;

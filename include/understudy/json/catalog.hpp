@@ -71,6 +71,14 @@ struct catalog {
   /// Returns a member with `mailboxes`. The only such member needs no name.
   [[nodiscard]] expected<named_member> find_mailboxes(std::string_view name) const;
 
+  /// Returns the kind of the actor KIND/NAME, or null.
+  [[nodiscard]] const kind* kind_of(std::string_view address) const {
+    for (const auto& one : kinds)
+      if (address.starts_with(one.name + '/'))
+        return &one;
+    return nullptr;
+  }
+
   /// Returns the response to `GET /admin/api`.
   [[nodiscard]] std::string as_json() const;
 

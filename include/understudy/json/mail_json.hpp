@@ -39,10 +39,8 @@ namespace understudy::web::detail {
 /// Rewrites a reply to `describe_name` or `list_aside`. A list ends early at `converted_bytes_max`.
 [[nodiscard]] inline std::string mail_json(const catalog& all, const json_tree& reply,
                                            const catalog::kind* kind = nullptr) {
-  const auto address = reply.bytes_in("name") + reply.bytes_in("to");
-  for (const auto& one : all.kinds)
-    if (address.starts_with(one.name + '/'))
-      kind = &one;
+  if (const auto* named = all.kind_of(reply.bytes_in("name") + reply.bytes_in("to")))
+    kind = named;
   std::string text;
   for (const auto& item : reply.items) {
     if (reply.is == json_tree::kind::array && text.size() > converted_bytes_max)

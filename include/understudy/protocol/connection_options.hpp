@@ -23,6 +23,8 @@ struct trust_options {
   /// a certificate with its own name.
   std::string cluster_name = {};
   std::string service = {}; ///< the name that both peers must send; empty: any
+  std::optional<security::cluster_key> second_key
+      = {}; ///< an opener may prove it in place of `key`
 };
 
 /// Limits of a connection.

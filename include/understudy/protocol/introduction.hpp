@@ -21,6 +21,8 @@
 /// it cannot be reflected to its sender. The acceptor sends its proof only after it has verified
 /// the opener's. So an opener without the key gets no data for guessing keys offline.
 ///
+/// An acceptor with a second key continues with the key that the opener has proved.
+///
 /// With TLS, a node's certificate must contain the name in its hello, or the cluster name (SEC4,
 /// T8).
 ///
@@ -217,7 +219,12 @@ private:
         = detail::proof_of(*trust_.key, security::opposite(side_), their_body_, own_frame_.body);
     if (!right)
       return tl::unexpected<failure>{right.error()};
-    if (!security::is_same(*right, what.body.view()))
+    const bool is_right = security::is_same(*right, what.body.view());
+    if (!is_right && trust_.second_key && side_ == security::side::acceptor) {
+      trust_.key = std::exchange(trust_.second_key, std::nullopt);
+      return check_proof(what);
+    }
+    if (!is_right)
       return fail(errc::not_trusted,
                   "the peer has a different cluster key: give both the same key");
     awaits_ = after_proof();

@@ -59,8 +59,9 @@ public:
     }
     if (!replication_.can_store(state)) {
       taken.why = {errc::storage_full,
-                   state.log_is_full ? state.why_log_is_full()
-                                     : "too many voters have full disks: free space",
+                   state.log_is_full
+                       ? state.why_log_is_full()
+                       : "too many voters have full disks or lost files: see nodectl status",
                    state.self};
       return out.tell(std::move(taken));
     }

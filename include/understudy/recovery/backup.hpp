@@ -32,29 +32,9 @@ namespace understudy {
   return all;
 }
 
-namespace detail {
-
-/// Returns the entries up to `last` that `kept.entries` needs if the log of `all` ends there.
-[[nodiscard]] inline expected<std::vector<entry>> kept_through(const remains& all, log_index last) {
-  const auto stored = all.stored.empty() ? log_index{} : all.stored.back().last;
-  std::vector<entry> kept;
-  for (entry_reader log{all};;) {
-    auto some = log.next();
-    if (!some)
-      return some;
-    if (some->empty() || some->front().index > last)
-      return kept;
-    for (auto& e : *some)
-      if (e.index == last || (e.index < last && (e.index > stored || e.as<configuration_ptr>())))
-        kept.push_back(std::move(e));
-  }
-}
-
-} // namespace detail
-
 /// Returns a backup with the entries of `all` before `failed`, at which a state machine has
-/// stopped. Waits for the disk. Fails with `rejected` if the snapshot includes that entry, and with
-/// `stale` if the log lacks it.
+/// stopped. A command there becomes `remains::failed`. Waits for the disk. Fails with `rejected` if
+/// the snapshot includes that entry, and with `stale` if the log lacks it.
 [[nodiscard]] inline expected<remains> backup_before(remains all, log_index failed) {
   const auto name = "entry " + std::to_string(failed.value);
   const auto covered = all.kept.base ? all.kept.base->at.index : log_index{};
@@ -64,10 +44,18 @@ namespace detail {
   if (all.last().index < failed)
     return fail(errc::stale, "the node's log ends before " + name);
   const auto last = failed.previous();
-  auto kept = detail::kept_through(all, last);
-  if (!kept)
-    return tl::unexpected<failure>{std::move(kept.error())};
-  all.kept.entries = std::move(*kept);
+  const auto stored = all.stored.empty() ? log_index{} : all.stored.back().last;
+  std::vector<entry> kept;
+  const auto read = entry_reader{all}.visit_from({}, [&](const entry& e) {
+    if (e.index == failed)
+      all.failed = e.as<command>() ? std::optional{e} : std::nullopt;
+    else if (e.index == last || e.index > stored || e.as<configuration_ptr>())
+      kept.push_back(e);
+    return e.index < failed;
+  });
+  if (!read)
+    return tl::unexpected<failure>{read.error()};
+  all.kept.entries = std::move(kept);
   std::erase_if(all.stored,
                 [&](const stored_run& run) { return run.first > last || last == covered; });
   if (!all.stored.empty())

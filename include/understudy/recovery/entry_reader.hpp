@@ -47,6 +47,23 @@ public:
     return some;
   }
 
+  /// Calls `use(const entry&)` for the entries from `first` on, until it returns false. It skips
+  /// the files of earlier entries.
+  template <class Use> [[nodiscard]] expected<void> visit_from(log_index first, Use use) {
+    while (next_run_ < from_->stored.size() && from_->stored[next_run_].last < first)
+      ++next_run_;
+    while (next_ < from_->kept.entries.size() && from_->kept.entries[next_].index < first)
+      ++next_;
+    for (;;) {
+      const auto some = next();
+      if (!some || some->empty())
+        return some.map([](const auto&) {});
+      for (const auto& e : *some)
+        if (e.index >= first && !use(e))
+          return {};
+    }
+  }
+
   /// Returns the number of all entries.
   [[nodiscard]] std::uint64_t count() const {
     const auto held = std::ranges::count_if(from_->kept.entries,

@@ -157,10 +157,13 @@ refound(const remains& from, member founder, cluster_id cluster,
     return tl::unexpected<failure>{std::move(done.error())};
   if (const auto& failed = state.stopped())
     return detail::cannot_replay(*failed, from);
+  if (from.failed)
+    state.defuse(*from.failed);
 
   const auto term = std::max(from.kept.vote.term, from.last().term).next();
-  const auto stamp
-      = from.kept.entries.empty() ? from.kept.base->stamp : from.kept.entries.back().stamp;
+  const auto stamp = from.failed                 ? from.failed->stamp
+                     : from.kept.entries.empty() ? from.kept.base->stamp
+                                                 : from.kept.entries.back().stamp;
   auto at = begin_of_history(from.last().index, now);
   state.skip_to({at, from.last().term});
   std::vector<entry> last;
@@ -195,5 +198,23 @@ refound(const remains& from, member founder, cluster_id cluster,
         return recovered_state{{term, {}}, std::make_shared<const snapshot>(std::move(base))};
       });
 }
+
+namespace detail {
+
+/// Calls `refound` as a node does. Turns exceptions, from the state machine or from inconsistent
+/// data, into a failure.
+[[nodiscard]] inline expected<recovered_state>
+try_to_refound(const remains& from, const member& founder, cluster_id cluster,
+               const machine_port& blank, const refounding_hooks& hooks) {
+  expected<recovered_state> made;
+  const auto task = [&] {
+    made = refound(from, founder, cluster, blank.copy(), std::chrono::system_clock::now(), hooks);
+  };
+  if (const auto why = thrown_by([&] { deep_stack::run(task); }))
+    return fail(errc::machine_stopped, "the new cluster cannot start from this data: " + *why);
+  return made;
+}
+
+} // namespace detail
 
 } // namespace understudy

@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ struct remains {
   std::vector<stored_run> stored = {}; ///< the first run may begin within the snapshot
   std::chrono::sys_seconds taken = {}; ///< when a running node was read; the epoch: unknown
   std::string service = {}; ///< see core/service_name.hpp. A file has it from protocol version 7 on
+  /// The command after the log's end, if a rescue has left it out. A restore never applies it, but
+  /// sets aside the message of a named actor that would submit it again.
+  std::optional<entry> failed = {};
 
   /// Returns true if the node can vote in its cluster again, once it runs. A member that is marked
   /// can, until it is replaced.

@@ -112,16 +112,27 @@ private:
     auto next = all_.last().index.next();
     auto left = from.read_size();
     auto first = next; // of the next run
-    for (auto begin = offset_of(from); left-- > 0; next = next.next()) {
+    auto begin = offset_of(from);
+    auto end = begin;
+    entry last;
+    for (; left-- > 0; next = next.next()) {
       auto one = read_entry(from);
       if (one.index != next || next == log_index{})
         throw wire::malformed{"entry " + std::to_string(next.value) + " is missing"};
-      if (left == 0 || one.as<configuration_ptr>())
-        all_.kept.entries.push_back(std::move(one));
-      const auto end = offset_of(from);
-      if (left == 0 || end - begin >= entry_reader::batch_bytes)
+      all_.failed = left == 0 ? rearmed(one) : std::nullopt;
+      if (all_.failed)
+        break;
+      last = std::move(one);
+      if (last.as<configuration_ptr>())
+        all_.kept.entries.push_back(last);
+      end = offset_of(from);
+      if (end - begin >= entry_reader::batch_bytes)
         add_run(std::exchange(first, next.next()), next, std::exchange(begin, end), end);
     }
+    if (end > begin)
+      add_run(first, last.index, begin, end);
+    if (last.index > all_.last().index)
+      all_.kept.entries.push_back(std::move(last));
   }
 
   void add_run(log_index first, log_index last, std::uint64_t begin, std::uint64_t end) {

@@ -54,7 +54,7 @@ public:
           [this](const auto& some) { return some.empty() ? tail() : encoded(some); });
     wire::output_archive to;
     to(base_.digest);
-    to.write_size(log_.count());
+    to.write_size(log_.count() + (failed_ ? 1 : 0));
     return to.take();
   }
 
@@ -73,8 +73,11 @@ private:
     return to.take();
   }
 
-  /// Returns the name of the service once, unless a release that lacks it must read the file.
+  /// Returns the failed entry. Then it returns the name of the service, unless a release that lacks
+  /// it must read the file.
   [[nodiscard]] bytes tail() {
+    if (const auto last = std::exchange(failed_, std::nullopt))
+      return encoded({disarmed(*last)});
     if (std::exchange(has_ended_, true) || what_->service.empty()
         || protocol_of(*what_) < named_backups_since)
       return {};
@@ -98,6 +101,7 @@ private:
   snapshot base_;
   entry_reader log_;
   remains_version version_;
+  std::optional<entry> failed_ = what_->failed; ///< until it is encoded
   bool has_begun_ = false;
   std::uint64_t image_read_ = 0;
   bool has_counted_ = false;

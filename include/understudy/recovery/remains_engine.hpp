@@ -30,6 +30,7 @@ UNDERSTUDY_SEAM placed_configuration remains::members() const {
 
 UNDERSTUDY_SEAM expected<remains> remains::loaded() const try {
   remains all{node, runs, {kept.vote, kept.base, {}, kept.commit}, committed, {}, taken};
+  all.failed = failed;
   if (kept.base && kept.base->file) {
     auto base = kept.base->loaded();
     if (!base)
@@ -94,7 +95,7 @@ UNDERSTUDY_SEAM expected<remains>
 open_directory(const std::string& path, const load_hook& on_loading, bool leaves_entries) try {
   if (auto done = check_not_moving(path); !done)
     return tl::unexpected<failure>{std::move(done.error())};
-  const auto held = storage::posix_directory::open(path, storage::access::hold);
+  const auto held = storage::posix_directory::open(path, storage::access::read);
   if (!held)
     return tl::unexpected<failure>{held.error()};
   auto found

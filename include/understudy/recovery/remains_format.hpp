@@ -9,6 +9,9 @@
 /// Each entry has the bytes of its record in a log (storage/entry_record.hpp).
 /// If the cluster uses protocol version 7 or later, the name of its service may follow.
 ///
+/// `remains::failed` is the last entry, as a command of session 0. No release applies such a
+/// command. Its `number` is the actual session, and its `answered_below` has all bits set.
+///
 /// | bytes | version 1 |
 /// | --- | --- |
 /// | 16 | `understudy rem 1` |
@@ -28,10 +31,12 @@
 ///
 /// A node cannot resume from this file under its old id, because a copy must never vote again.
 
+#include <understudy/core/entry.hpp>
 #include <understudy/core/tools/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace understudy {
@@ -54,6 +59,22 @@ inline constexpr std::string_view remains_failure_mark = "failure\n";
 inline constexpr std::size_t remains_head_bytes = 24; ///< of version 1
 inline constexpr std::size_t remains_piece_bytes = std::size_t{256} << 10;
 inline constexpr std::size_t remains_reason_bytes = 504;
+
+/// Returns the entry that stands for `remains::failed` in a file.
+[[nodiscard]] inline entry disarmed(entry failed) {
+  if (const auto* c = failed.as<command>())
+    failed.what = share(command{{}, {c->session.value}, {UINT64_MAX}, c->body});
+  return failed;
+}
+
+/// Reverses `disarmed`. Returns none for any other entry.
+[[nodiscard]] inline std::optional<entry> rearmed(entry stored) {
+  const auto* c = stored.as<command>();
+  if (!c || c->session || c->answered_below.value != UINT64_MAX)
+    return std::nullopt;
+  stored.what = share(command{.session = {c->number.value}, .body = c->body});
+  return stored;
+}
 
 } // namespace detail
 

@@ -15,7 +15,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <string>
 #include <utility>
 
 namespace understudy {
@@ -65,25 +64,6 @@ inline expected<void> replay(const remains& from, replica& into, const load_hook
   }
   meter.finish();
   return {};
-}
-
-/// Checks that a restore of the backup at `path` would work, by replaying it into a new replica.
-[[nodiscard]] inline expected<void> rebuild(const remains& data, const std::string& path,
-                                            replica& into, const std::string& state_name = "state",
-                                            const load_hook& on_loading = {}) {
-  if (!data.members().content)
-    return fail(errc::invalid_option,
-                path + ": has no data, because its node had not entered a cluster");
-  auto done = check_service(data, into.machine().kind().service);
-  auto why
-      = thrown_by([&] { done = done.and_then([&] { return replay(data, into, on_loading); }); });
-  if (into.stopped())
-    why = into.stopped()->why;
-  if (!done || !why)
-    return done;
-  return fail(errc::machine_stopped,
-              path + ": this release cannot rebuild the " + state_name + ": " + *why
-                  + (data.service.empty() ? "; the file may belong to another service" : ""));
 }
 
 } // namespace understudy

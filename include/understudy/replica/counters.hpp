@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/core/time.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -13,6 +14,8 @@ struct replica_counters {
   std::size_t watchers = 0;          ///< currently waiting for a change
   std::uint32_t machine_version = 1; ///< the newest version that this build supports
   log_index failed_entry = {};       ///< the state machine has stopped before it; 0: it runs
+  /// The moment of log time 0, if the last entry was applied without a delay.
+  instant founded_at = {};
 };
 
 } // namespace understudy

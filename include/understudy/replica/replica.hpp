@@ -10,6 +10,7 @@
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/assert.hpp>
+#include <understudy/core/carried_failure.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/log/snapshot_draft.hpp>
@@ -93,6 +94,7 @@ public:
                         "terms and log time never decrease");
       apply(next, out);
     }
+    founded_at_ = now - stamp_.since_founding;
     replies_ = {};
     answer_ready(out);
   }
@@ -196,6 +198,13 @@ public:
     digests_ = applied_digests{at.index, digests_.shared_sum()};
   }
 
+  /// Removes the cause of the next entry, which has stopped a cluster, from the state. This changes
+  /// the state outside of the log, so it is only for the founder of a recovered cluster.
+  void defuse(const entry& failed) {
+    if (const auto* c = failed.as<command>())
+      machine_->defuse(c->body, {failed.index, failed.term, failed.stamp, c->session});
+  }
+
   [[nodiscard]] const machine_port& machine() const { return *machine_; }
   [[nodiscard]] const session_table& sessions() const { return sessions_; }
 
@@ -211,7 +220,8 @@ public:
   [[nodiscard]] replica_counters counters() const {
     return {.watchers = feed_.waiting(),
             .machine_version = knows_,
-            .failed_entry = failed_ ? failed_->index : log_index{}};
+            .failed_entry = failed_ ? failed_->index : log_index{},
+            .founded_at = founded_at_};
   }
 
   /// Returns the entry and the reason if the state machine has stopped.
@@ -227,6 +237,15 @@ public:
   /// if equal state machines encode to equal bytes.
   [[nodiscard]] std::uint64_t digest() const {
     return digest_of(storage::encode_image([&](auto& to) { write_image(to); }).view());
+  }
+
+  /// Returns the sessions in a snapshot, or none if it is unreadable. Waits for the disk.
+  [[nodiscard]] static session_table sessions_in(const snapshot& image) {
+    session_table found;
+    static_cast<void>(storage::decode_image(image, [&](wire::input_archive& from) {
+      from(std::uint32_t{}, log_position{}, log_time{}, found); // the rest stays unread
+    }));
+    return found;
   }
 
 private:
@@ -459,6 +478,8 @@ private:
       return machine_->apply(
           c.body, {.index = e.index, .term = e.term, .stamp = e.stamp, .session = c.session},
           &replies_.pool);
+    } catch (const detail::carried_failure& failed) {
+      return fail(errc::machine_stopped, failed.text());
     } catch (...) {
       return fail(errc::machine_stopped, "apply(" + machine_->kind().name_of(c.body)
                                              + ") threw: " + *thrown_by([] { throw; }));
@@ -567,7 +588,7 @@ private:
       if (auto told = tell_version(*machine, in_use); !told)
         return told;
     if (image.size() > beside_state_bytes_max) {
-      machine_ = blank_->copy();
+      replace_machine(blank_->copy());
       state_ = trust::lost;
     }
     auto read = storage::decode_image(image, [&](wire::input_archive& from) {
@@ -583,12 +604,17 @@ private:
     at_ = at;
     stamp_ = stamp;
     sessions_ = std::move(sessions);
-    machine_ = std::move(machine);
+    replace_machine(std::move(machine));
     state_ = trust::sound;
     version_ = in_use;
     feed_.history().skip(at_.index);
     digests_ = applied_digests{at_.index, sum};
     return {};
+  }
+
+  /// The destructor of a state needs stack for each of its levels.
+  void replace_machine(std::unique_ptr<machine_port> next) {
+    detail::deep_stack::run([&] { machine_ = std::move(next); });
   }
 
   // -- queries -----------------------------------------------------------------------------------
@@ -634,6 +660,7 @@ private:
   std::uint32_t version_ = 1; ///< state machine version that the cluster uses
   log_position at_;
   log_time stamp_;
+  instant founded_at_;
   log_index told_; ///< index of the last `applied_through` notice
   std::vector<outcome> outcomes_;
   std::uint32_t copies_ = 1;

@@ -264,6 +264,9 @@ public:
     return stored ? stored->index : log_index{};
   }
 
+  /// Returns the open session of each member, by its first session.
+  [[nodiscard]] const std::map<session_id, session_id>& of_members() const { return members_; }
+
   /// Returns the open portable sessions, oldest first.
   [[nodiscard]] std::vector<session_id> open_portable() const {
     std::vector<session_id> ids;

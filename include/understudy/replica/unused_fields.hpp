@@ -23,18 +23,21 @@ inline void reset_unused_fields(std::unique_ptr<machine_port>& machine, const ma
                                 std::uint32_t in_use) {
   storage::detail::null_sink nowhere;
   wire::output_archive probe{nowhere};
-  probe.allow_depth(wire::state_depth_max);
-  machine->save(probe);
+  const auto save = [&](wire::output_archive& to) {
+    storage::detail::write_loadable(protocol_newest, to, [&](auto& into) { machine->save(into); });
+  };
+  save(probe);
   if (!probe.skipped_fields())
     return;
-  const auto image = storage::encode_image([&](wire::output_archive& to) { machine->save(to); });
+  const auto image = storage::encode_image(save);
   wire::input_archive from{image.view()};
-  from.allow_depth(storage::detail::loaded_depth_max);
   auto fresh = blank.copy();
   if (in_use > 1)
     fresh->use_version(in_use);
-  fresh->load(from);
-  machine = std::move(fresh);
+  storage::detail::read_state(from, [&] {
+    fresh->load(from);
+    machine = std::move(fresh);
+  });
 }
 
 } // namespace understudy

@@ -4,12 +4,14 @@
 /// \file
 /// Renews certificates while the process runs.
 ///
-/// To renew a certificate, replace the files and call `reload`. New connections then use the new
+/// To renew a certificate, replace the files. While a node or a client uses them, it reads them
+/// within seconds. `reload` reads them at once. New connections then use the new
 /// files. Open connections continue with the certificate that they began with.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/security/tls_files.hpp>
 
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -35,6 +37,11 @@ public:
   /// Nodes call this before they listen. Fails with `invalid_option` if the certificate is only for
   /// clients. From then on `reload` refuses such a certificate.
   [[nodiscard]] expected<void> accept_connections() const;
+
+  /// Reloads the files whenever they change, while the result exists. Nodes and clients call this.
+  /// All callers share one thread, which passes each outcome to the `report` of the first caller.
+  [[nodiscard]] expected<std::shared_ptr<void>>
+  follow_files(std::function<void(const expected<void>&)> report) const;
 
 private:
   struct shared;

@@ -78,7 +78,8 @@ public:
   void report_leave(const expected<leave_result>& how);
 
   /// Reads the certificates and the tokens again, and logs the results. An invalid file changes
-  /// nothing. Returns false if the ports have no files.
+  /// nothing. Returns false if the ports have no files. The port also does this by itself when a
+  /// file changes.
   bool reload();
 
 private:

@@ -80,6 +80,23 @@ struct admin_port::parts {
     });
   }
 
+  [[nodiscard]] bool has_files() const {
+    return probes.secrets.has_files() || admin.secrets.has_files();
+  }
+
+  void reload(bool only_renewed) {
+    for (const auto& [name, port] : {std::pair{"http", &probes}, {"admin", &admin}})
+      if (port->secrets.has_files() && (!only_renewed || port->secrets.are_renewed()))
+        log_reload(options.log, "port_reloaded", name, port->secrets.load());
+  }
+
+  [[nodiscard]] expected<void> follow_files() {
+    if (!has_files())
+      return {};
+    return security::detail::start_file_watch([this] { reload(true); })
+        .map([this](std::jthread started) { renewal = std::move(started); });
+  }
+
   void start(web::guarded_port& port, std::optional<web::admin_rules> rules) {
     const auto trouble = [this, &port](const std::string& why, bool for_good) {
       options.log.line(for_good ? web::level::error : web::level::warning, "http_trouble",
@@ -135,6 +152,7 @@ struct admin_port::parts {
   web::guarded_port probes{options.probe_access};
   web::guarded_port admin{options.access};
   std::shared_ptr<web::served_node> served; ///< changes only while the owner waits for the loop
+  std::jthread renewal;
 };
 
 UNDERSTUDY_SEAM admin_port::admin_port(std::unique_ptr<parts> all) : parts_{std::move(all)} {}
@@ -155,7 +173,7 @@ UNDERSTUDY_SEAM expected<admin_port> admin_port::open(admin_options options) {
   for (const auto& one : *offers)
     parts::log_obscure_parts(one, options.log);
   auto all = std::make_unique<parts>(std::move(options), std::move(*offers));
-  if (auto done = all->bind(); !done)
+  if (auto done = all->bind().and_then([&] { return all->follow_files(); }); !done)
     return tl::unexpected{std::move(done.error())};
   all->start(all->probes, {});
   all->start(all->admin, {{all->admin.url, web::is_open_to_readers}});
@@ -277,10 +295,8 @@ UNDERSTUDY_SEAM void admin_port::report_leave(const expected<leave_result>& how)
 }
 
 UNDERSTUDY_SEAM bool admin_port::reload() {
-  for (const auto& [name, port] : {std::pair{"http", &parts_->probes}, {"admin", &parts_->admin}})
-    if (port->secrets.has_files())
-      log_reload(parts_->options.log, "port_reloaded", name, port->secrets.load());
-  return parts_->probes.secrets.has_files() || parts_->admin.secrets.has_files();
+  parts_->reload(false);
+  return parts_->has_files();
 }
 
 } // namespace understudy

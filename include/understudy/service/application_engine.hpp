@@ -6,8 +6,8 @@
 
 #include <understudy/admin/exit_code.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/recovery/rebuild.hpp>
 #include <understudy/recovery/remains_image.hpp>
-#include <understudy/recovery/replay.hpp>
 #include <understudy/service/process.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/transport/tcp_network.hpp>
@@ -27,12 +27,15 @@ namespace understudy::detail {
 }
 
 [[nodiscard]] inline int verify_backup(const std::string& path, const application& what) {
-  replica state{what.machine().machine};
-  const auto done = open_remains(path).and_then(
-      [&](const remains& data) { return rebuild(data, path, state); });
+  const auto data = open_remains(path);
+  expected<void> done;
+  deep_stack::run([&] {
+    replica state{what.machine().machine};
+    done = data.and_then([&](const remains& all) { return rebuild(all, path, state); });
+  });
   if (!done)
     return end_with(web::exit_code::undone, done.error().detail);
-  std::cout << path << " is intact, and rebuilds the state up to entry " << state.applied().value
+  std::cout << path << " is intact, and rebuilds the state up to entry " << data->last().index.value
             << '\n';
   return 0;
 }

@@ -8,6 +8,7 @@
 #include <understudy/json/catalog.hpp>
 #include <understudy/json/mail_json.hpp>
 #include <understudy/service/admin_options.hpp>
+#include <understudy/service/history_pages.hpp>
 #include <understudy/service/json_calls.hpp>
 
 #include <string>
@@ -19,8 +20,10 @@ namespace understudy::web::detail {
 /// Runs in the thread of the loop. `port_guard` keeps read tokens away from `admin_data_path`.
 class data_routes {
 public:
-  data_routes(catalog all, json_calls& node, const admin_options& options)
-      : all_{std::move(all)}, node_{node}, options_{options} {}
+  data_routes(catalog all, json_calls& node, admin_service& admin, const machine_kind& kind,
+              const admin_options& options)
+      : all_{std::move(all)}, node_{node}, admin_{admin}, history_{all_, kind.name_of},
+        options_{options} {}
 
   [[nodiscard]] std::vector<admin_api::route> routes() {
     const auto to = [this](void (data_routes::*serve)(const http_request&, const http_reply&)) {
@@ -49,6 +52,9 @@ public:
       {"GET", data + "aside", false, "", to(&data_routes::show_aside),
        "`member`, `after`, `consistency`, `max_age`, `at_least`, `timeout`",
        "returns a page of the messages that are set aside"},
+      {"GET", data + "history", false, "", to(&data_routes::show_history),
+       "`from`, `to`, `request`, `actor`, `all`, `timeout`",
+       "returns a page of the commands since this node's newest snapshot"},
       {"POST", "/admin/raise-kinds", false, "", to(&data_routes::raise_kinds),
        "`member`, `version`, `timeout`",
        "allows a version of the kinds that all hosts know", {.required = {"version"}}}};
@@ -116,6 +122,22 @@ private:
     ask_mailboxes("list_aside", "after", value_of(asked, "after").value_or("0"), asked, reply);
   }
 
+  void show_history(const http_request& asked, const http_reply& reply) {
+    call_parameters parameters{asked};
+    const history_filter filter{parameters};
+    const auto limit = parameters.limit();
+    if (const auto good = parameters.finish(); !good)
+      return reply(error_answer(good.error()));
+    admin_.remains(limit, [this, filter, reply, now = admin_.status()](expected<remains> data) {
+      auto read = [this, filter, now, data = std::move(data)] {
+        auto page
+            = data.and_then([&](const remains& kept) { return history_.read(kept, now, filter); });
+        return page ? http_answer{.body = std::move(*page)} : error_answer(page.error());
+      };
+      admin_.read_files(std::move(read), reply);
+    });
+  }
+
   /// It bypasses no rule of the application, so it needs only the rights of `use-version`.
   void raise_kinds(const http_request& asked, const http_reply& reply) {
     const auto version = asked.parameter("version").value_or("");
@@ -151,6 +173,8 @@ private:
 
   const catalog all_;
   json_calls& node_;
+  admin_service& admin_;
+  history_pages history_;
   const admin_options& options_;
 };
 

@@ -54,6 +54,7 @@ public:
     if (!opened)
       return refuse(exit_code::cannot_start, "can_not_start", opened.error());
     port_.emplace(std::move(*opened));
+    const auto renewal = follow_certificates(); // after a failure, the node tries it too
     caf::actor_system system{config};
     auto end = live(system);
     while (!end) { // the node restarts as a new member
@@ -264,6 +265,14 @@ private:
       reload();
       main_.manager.tell("READY=1");
     }
+  }
+
+  [[nodiscard]] expected<std::shared_ptr<void>> follow_certificates() const {
+    if (!options_.tcp.certificates)
+      return nullptr;
+    return options_.tcp.certificates->follow_files([log = main_.log](const expected<void>& done) {
+      log_reload(log, "certificates_reloaded", "", done);
+    });
   }
 
   /// Reads all certificate and token files again.

@@ -53,8 +53,9 @@ public:
               const detail::offered_routes& offered)
       : node{in.body}, handlers{in.loop.executor()}, context_{in}, options_{options},
         offered_{offered}, calls_{in.body, in.loop, api},
-        data_{detail::catalog::of(api).value_or(detail::catalog{}), calls_, options},
         admin_{node, in.loop, draining_, wish, events},
+        data_{detail::catalog::of(api).value_or(detail::catalog{}), calls_, admin_, in.body->kind(),
+              options},
         own_{options.routes ? options.routes(in) : nullptr} {
     for (const auto& path : offered.paths()) // a rate needs a sample before the first request
       by_route_.try_emplace(path);
@@ -202,11 +203,11 @@ private:
   const admin_options& options_;
   const detail::offered_routes& offered_;
   detail::json_calls calls_;
-  detail::data_routes data_;
   std::atomic<bool> draining_ = false;
   member_id member_;
   cluster_id cluster_; ///< of `member_`
   node_admin admin_;
+  detail::data_routes data_;
   admin_api admin_routes_{admin_, data_.routes()};
   async_page admin_page_ = page_of(node, context_.loop, page::access::admin);
   async_page open_page_ = page_of(node, context_.loop, page::access::open);

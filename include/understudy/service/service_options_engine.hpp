@@ -19,7 +19,7 @@ SIGNALS
   SIGTERM, SIGINT   Fail /readyz for the time --drain, complete open requests, and stop. With
                     --data the node keeps its seat. Otherwise it leaves the cluster.
   a second signal   Stop the node at once.
-  SIGHUP            Read all certificates with their keys, --authority and the token files again.
+  SIGHUP            Read the certificates and tokens now. Changed files are also read without it.
 
 EXIT STATUS
   0   The node stopped or left the cluster, or the program only printed text.

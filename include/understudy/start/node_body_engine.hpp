@@ -123,6 +123,10 @@ UNDERSTUDY_SEAM member_id node_body::id() const {
   return newest()->shared->self;
 }
 
+UNDERSTUDY_SEAM const machine_kind& node_body::kind() const {
+  return *shared->kind;
+}
+
 UNDERSTUDY_SEAM contact node_body::address() const {
   const auto now = newest();
   return {now->shared->self, now->shared->address};

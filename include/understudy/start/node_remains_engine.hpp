@@ -35,7 +35,7 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
       failure{errc::stopped, "the node is stopped"}, std::move(then));
   auto result = slot->future();
   const auto look = [slot, finish, system = &body.system, self = body.id(),
-                     service = body.shared->service](const raft_core& core) {
+                     service = body.kind().service](const raft_core& core) {
     auto found = std::make_shared<unread_remains>(remains_of(core, self));
     found->known.service = service;
     found->known.taken = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
@@ -58,7 +58,13 @@ public:
     if (const auto trouble = node_.status().trouble; trouble.code == errc::machine_stopped)
       return fail(trouble.code, "the state machine stopped " + trouble.detail
                                     + "; ask another node, or use nodectl backup --before-failure");
-    const auto newest = read_barrier();
+    const bool has_lost_files = node_.status().has_lost_files();
+    const auto newest
+        = has_lost_files ? backup_taker{node_, std::min(left() / 2, barrier_limit)}.read_barrier()
+                         : read_barrier();
+    if (!newest && has_lost_files)
+      if (auto all = await(node_.open_remains()); all && ends_in_stalled_term(*all))
+        return all;
     if (!newest)
       return fail(newest.error().code,
                   "a backup needs a leader that confirms the newest write (" + newest.error().detail
@@ -74,6 +80,18 @@ public:
 private:
   /// Time after its deadline within which a running node ends a call.
   static constexpr interval grace = std::chrono::milliseconds{300};
+
+  /// Time for which a node with lost files waits for the leader's confirmation.
+  static constexpr interval barrier_limit = std::chrono::seconds{2};
+
+  /// Returns true if the log has an entry of the present leader, which has committed no entry. That
+  /// happens if a majority has lost its files. Such a log has all acknowledged writes (§5.4.3).
+  [[nodiscard]] bool ends_in_stalled_term(const remains& all) const {
+    const auto now = node_.status();
+    const auto first = std::ranges::find(all.kept.entries, now.term, &entry::term);
+    return now.leader && !now.cut_off && first != all.kept.entries.end()
+           && first->index > all.committed && (!all.kept.base || all.kept.base->at.term < now.term);
+  }
 
   /// Returns an index that covers every acknowledged write. If an older leader or a gate refuses
   /// the query, a new session takes an entry instead.

@@ -26,7 +26,6 @@
 #include <understudy/recovery/head_start.hpp>
 #include <understudy/recovery/refounding.hpp>
 #include <understudy/recovery/remains.hpp>
-#include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/view_publisher.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/start/last_place.hpp>
@@ -291,11 +290,10 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   return opener(wish);
 }
 
-/// Returns the state of the recovered cluster, and opens the store of a durable `founder`. Turns
-/// exceptions, from the state machine or from inconsistent data, into a failure.
+/// Returns the state of the recovered cluster, and opens the store of a durable `founder`.
 [[nodiscard]] inline expected<recovered_state>
-refound_guarded(const node_options& o, node_start& founder, cluster_id cluster,
-                const machine_port& machine, random_source& random) {
+refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
+                 const machine_port& machine, random_source& random) {
   refounding_hooks hooks{.on_loading = o.on_loading};
   if (founder.self.durable)
     hooks.open_store = [&] {
@@ -305,14 +303,7 @@ refound_guarded(const node_options& o, node_start& founder, cluster_id cluster,
                                    .service = founder.service})
           .map([&](any_store store) { return founder.store.emplace(std::move(store)).drafts(); });
     };
-  expected<recovered_state> made;
-  const auto why = thrown_by([&] {
-    made = refound(*o.recover, founder.self, cluster, machine.copy(),
-                   std::chrono::system_clock::now(), hooks);
-  });
-  if (why)
-    return fail(errc::machine_stopped, "the new cluster cannot start from this data: " + *why);
-  return made;
+  return try_to_refound(*o.recover, founder.self, cluster, machine, hooks);
 }
 
 /// Writes the initial state of a recovered cluster to its new store, and syncs it. After a failure,
@@ -345,7 +336,7 @@ refound_guarded(const node_options& o, node_start& founder, cluster_id cluster,
     return tl::unexpected<failure>{std::move(good.error())};
   if (auto done = connect(o, random, system, start); !done)
     return tl::unexpected<failure>{std::move(done.error())};
-  auto found = refound_guarded(o, start, cluster, machine, random);
+  auto found = refound_in_store(o, start, cluster, machine, random);
   if (start.store)
     found = store_first(*start.store, std::move(found));
   if (!found)

@@ -166,7 +166,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->detaches = threads.detaches();
   shared->replies = std::make_unique<detail::side_thread>(system);
   shared->views = lives->views();
-  shared->service = kind.service;
+  shared->kind = &kind;
   status_notes first; // g++ 12 warns wrongly about an initializer here
   first.begun = system.clock().now();
   first.name = self.name;
@@ -312,6 +312,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   const workplaces threads{detail::placement_beside(system, nodes), opened->loop};
   shared->detaches = threads.detaches();
   shared->replies = std::make_unique<detail::side_thread>(system);
+  shared->kind = machine.kind;
   node_actors all{system, shared, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)

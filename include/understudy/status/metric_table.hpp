@@ -227,6 +227,8 @@ struct table {
        [](status s) -> samples { return s.measures.store.sync_latency; }},
       {"understudy_disk_full", gauge, "", "1 if this node's log waits for space on its disk",
        [](status s) -> samples { return s.disk_full; }},
+      {"understudy_files_lost", gauge, "", "1 if files of this running node were removed",
+       [](status s) -> samples { return s.has_lost_files(); }},
       {"understudy_snapshots_total", counter, "snapshots",
        "snapshots that this node has taken or received",
        [](status s) -> samples { return s.measures.snapshots(); }},

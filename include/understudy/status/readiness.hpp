@@ -59,6 +59,8 @@ namespace detail {
     return now.application_problem;
   if (state == failed)
     return std::string{to_string(now.trouble.code)} + ": " + now.trouble.detail;
+  if (now.has_lost_files())
+    return now.obstacle.detail;
   const std::string why = state == stopping ? "the node is stopping"
                           : state == catching_up && (now.cluster || now.catch_up.is_active())
                               ? "the node is still catching up"

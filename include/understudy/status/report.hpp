@@ -57,7 +57,8 @@ inline void report(const raft_core& from, status_board& board) {
 
 inline void report(const log_writer<any_store>& from, status_board& board) {
   board.update([&](status_notes& notes) {
-    notes.disk_full = from.is_full();
+    notes.disk_full = from.is_full() && from.lost_files().empty();
+    notes.lost_files = from.lost_files();
     notes.measures.store = from.store().counters();
     if (notes.measures.snapshots() == 0)
       notes.measures.last_snapshot = from.store().first_snapshot_time();

@@ -165,6 +165,9 @@ struct node_status {
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }
 
+  /// Returns true if files of the running node were removed. `obstacle` names one of them.
+  [[nodiscard]] bool has_lost_files() const { return obstacle.code == errc::storage_missing; }
+
   [[nodiscard]] const member_status* member(member_id who) const {
     for (const auto& one : members)
       if (one.id == who)

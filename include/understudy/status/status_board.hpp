@@ -87,6 +87,7 @@ struct status_notes {
   std::string application_problem = {};
   bool announced_stop = false;               ///< as in `membership_status`
   std::vector<member_id> silent_voters = {}; ///< as in `membership_status`
+  std::string lost_files = {};
 };
 
 namespace detail {
@@ -229,12 +230,15 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   const auto& roster = *core.committed.content;
   if (notes.obstacle.code == errc::removed || notes.obstacle.code == errc::cluster_mismatch)
     s.obstacle = notes.obstacle;
+  if (!notes.lost_files.empty())
+    s.obstacle = {errc::storage_missing, notes.lost_files};
   add_roster(s, notes);
   const auto* own = find(roster, self);
   s.ready = !s.trails && !s.predecessor && own && own->status == standing::present
             && (!own->stopping || notes.announced_stop) && s.leader && !s.cut_off
             && s.applied >= own->entered && has_caught_up(notes) && s.obstacle.code != errc::removed
-            && s.leaving == leave_step{} && !s.stopped && s.trouble.code == errc::none;
+            && s.leaving == leave_step{} && !s.stopped && s.trouble.code == errc::none
+            && !s.has_lost_files();
   return s;
 }
 

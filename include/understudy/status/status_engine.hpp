@@ -33,6 +33,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
     out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
   if (s.disk_full)
     out << ", its disk is full";
+  if (s.has_lost_files())
+    out << ", " << s.obstacle.detail;
   if (s.stopped)
     out << ", stopped";
   if (s.trouble.code != errc::none)

@@ -54,6 +54,8 @@ public:
   }
   /// Fails with `storage_full` if the store has no `sync_ballot`.
   [[nodiscard]] expected<void> sync_ballot() { return held_->sync_ballot(); }
+  /// Succeeds if the store has no `check_files`.
+  [[nodiscard]] expected<void> check_files() { return held_->check_files(); }
   /// Returns 0 if the store has no `left_out`.
   [[nodiscard]] log_index left_out() const { return held_->left_out(); }
   [[nodiscard]] expected<recovered_state> recover() { return held_->recover(); }
@@ -86,6 +88,7 @@ private:
     virtual expected<void> write(const store_write& what) = 0;
     virtual expected<void> sync() = 0;
     virtual expected<void> sync_ballot() = 0;
+    virtual expected<void> check_files() = 0;
     virtual log_index left_out() const = 0;
     virtual expected<recovered_state> recover() = 0;
     virtual node_identity identity() = 0;
@@ -113,6 +116,12 @@ private:
         return store.sync_ballot();
       else
         return fail(errc::storage_full, "this store cannot sync a ballot without the log");
+    }
+    expected<void> check_files() override {
+      if constexpr (detail::file_checker<S>)
+        return store.check_files();
+      else
+        return {};
     }
     log_index left_out() const override {
       if constexpr (snapshot_leaver<S>)

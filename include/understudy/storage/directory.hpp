@@ -62,6 +62,9 @@ public:
                                                   std::uint64_t /*size*/) {
     return {};
   }
+
+  /// Returns true if it is certain that the file has no name any more.
+  [[nodiscard]] virtual bool is_removed() const { return false; }
 };
 
 /// A directory and its files. Other threads may create, use and remove files whose names no other
@@ -81,6 +84,9 @@ public:
 
   /// Returns true if the entry exists. Fails if the file system cannot determine that.
   [[nodiscard]] virtual expected<bool> has(std::string_view name) = 0;
+
+  /// Returns true if it is certain that the next process at `path` would miss this file.
+  [[nodiscard]] virtual bool has_lost(std::string_view /*name*/) const { return false; }
 
   /// Opens an existing file.
   [[nodiscard]] virtual expected<std::unique_ptr<file>> open(std::string_view name) = 0;

@@ -36,6 +36,9 @@ namespace understudy {
 /// After `storage_full`, writes wait in memory in their order, and the next `sync` tries again. The
 /// raft core limits how much waits. Any other failure is final: all later calls return the same
 /// error (D4).
+///
+/// While `check_files` fails, the store acts as if the disk were full. It still stores ballots,
+/// because a node can resume under its id only with those very files.
 class durable_store {
 public:
   /// Opens the store in `in`, or creates a store for `newcomer` if the directory is empty.
@@ -112,7 +115,7 @@ public:
       return done.error().code == errc::storage_full ? done : give_up(done);
     if (auto done = sync_ballot(); !done)
       return done;
-    return drained;
+    return lost_ ? fail(errc::storage_full, *lost_) : drained;
   }
 
   /// Makes the newest ballot durable, even if the log waits for disk space. The ballot files have
@@ -125,6 +128,16 @@ public:
         return give_up(done);
     vote_.reset();
     return {};
+  }
+
+  /// Fails with `storage_missing` if another program has removed a file of the store.
+  [[nodiscard]] expected<void> check_files() {
+    lost_.reset();
+    if (const auto name = in_ ? lost_file() : ""; !name.empty())
+      lost_ = in_->path() + '/' + name
+              + " was removed or replaced, so this node stores no more writes. Its process may "
+                "have the last copy of the data: run nodectl backup before you restart it";
+    return lost_ ? fail(errc::storage_missing, *lost_) : expected<void>{};
   }
 
   /// Returns the index of the last snapshot if there was no space for it. Its log is kept instead.
@@ -222,6 +235,16 @@ private:
     return what.base && what.keep == what.base->at.index;
   }
 
+  /// The synced mark is left out, because a start can do without it.
+  [[nodiscard]] std::string lost_file() const {
+    for (const auto name : storage::ballot_names)
+      if (in_->has_lost(name))
+        return std::string{name};
+    if (base_ && in_->has_lost(storage::snapshot_name(*base_)))
+      return storage::snapshot_name(*base_);
+    return log_.lost_segment();
+  }
+
   expected<void> give_up(const expected<void>& failed) {
     broken_ = failed.error();
     return failed;
@@ -244,6 +267,10 @@ private:
   /// Continues `what` after `steps` steps. The order is snapshot, removal of the log before it,
   /// truncation, and then each entry.
   expected<void> take(const store_write& what, std::size_t& steps) {
+    if (what.base) // a snapshot renames and removes files
+      static_cast<void>(check_files());
+    if (lost_)
+      return fail(errc::storage_full, *lost_);
     if (auto done = learn_cluster(what); !done)
       return done;
     const bool news = what.base && !(base_ && what.base->at.index <= base_->index);
@@ -322,6 +349,7 @@ private:
   std::deque<held_up> waiting_;
   std::optional<ballot> vote_;
   std::optional<failure> broken_;
+  std::optional<std::string> lost_; ///< the error of the last `check_files`
 };
 
 static_assert(node_store<durable_store> && ballot_keeper<durable_store>

@@ -9,11 +9,13 @@
 #include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/protocol_version.hpp>
 #include <understudy/core/snapshot.hpp>
+#include <understudy/core/tools/deep_stack.hpp>
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -37,13 +39,20 @@ void write_loadable(std::uint32_t protocol, wire::output_archive& to, const Writ
   const bool is_deep = protocol >= deep_states_since;
   to.allow_depth(is_deep ? wire::state_depth_max : wire::depth_max);
   try {
-    write(to);
+    understudy::detail::deep_stack::run([&] { write(to); });
   } catch (const wire::detail::too_deep& e) {
     if (is_deep)
       throw;
     throw wire::malformed{std::string{e.what()} + "; more levels need use-protocol "
                           + std::to_string(deep_states_since)};
   }
+}
+
+/// Calls `read`, which reads a state from `from`. Each level of a state can hold an element on the
+/// stack, so the stack grows with the image.
+inline void read_state(wire::input_archive& from, const std::function<void()>& read) {
+  from.allow_depth(loaded_depth_max);
+  understudy::detail::deep_stack::run(read, 4 * std::uint64_t{from.left()});
 }
 
 /// Ends the encoding for a draft that has failed.
@@ -116,10 +125,8 @@ template <class Write> void encode_image(Write write, snapshot_draft& to) {
 /// Calls `read(wire::input_archive&)`, which must read the whole image of `from`. Fails with
 /// `undecodable`, or with the error of the file.
 template <class Read> [[nodiscard]] expected<void> decode_image(const snapshot& from, Read read) {
-  const auto read_state = [&](wire::input_archive& archive) {
-    archive.allow_depth(detail::loaded_depth_max);
-    read(archive);
-  };
+  const auto read_state
+      = [&](wire::input_archive& archive) { detail::read_state(archive, [&] { read(archive); }); };
   if (!from.file)
     return wire::read_all(from.image.view(), "image", read_state);
   detail::file_source source{*from.file};

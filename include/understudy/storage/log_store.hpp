@@ -52,6 +52,17 @@ concept snapshot_leaver = log_store<S> && requires(const S store) {
   { store.left_out() } -> std::same_as<log_index>;
 };
 
+namespace detail {
+
+/// A log store whose `check_files` fails if a restart would miss its data. Until that function
+/// succeeds again, `sync` fails with `storage_full`.
+template <class S>
+concept file_checker = requires(S store) {
+  { store.check_files() } -> std::same_as<expected<void>>;
+};
+
+} // namespace detail
+
 /// A log store that lets the node keep images and older entries out of its memory.
 ///
 /// - `drafts` begins the snapshots that `write` receives later. `write` also accepts a snapshot

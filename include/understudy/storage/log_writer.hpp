@@ -19,6 +19,9 @@ namespace understudy {
 /// While the disk is full, log writes stay unconfirmed, so the node holds back messages that depend
 /// on them. The writer retries periodically, and resumes once there is space. Meanwhile it still
 /// confirms ballots if the store can sync them separately (D5).
+///
+/// A store that has lost its files counts as full. The node keeps running, so that it can send a
+/// backup.
 template <log_store Store> class log_writer {
 public:
   using peer_messages = type_list<>;
@@ -26,6 +29,8 @@ public:
 
   /// Time between two attempts while the disk is full.
   static constexpr interval retry_after = std::chrono::milliseconds{200};
+  /// Time between two looks at the files of the store.
+  static constexpr interval check_after = std::chrono::seconds{1};
 
   explicit log_writer(Store store) : store_{std::move(store)} {}
 
@@ -46,6 +51,8 @@ public:
     if constexpr (streaming_store<Store>)
       if (auto runs = store_.take_runs(); !runs.empty())
         out.tell(entries_stored{std::move(runs)});
+    if constexpr (detail::file_checker<Store>)
+      watch_files(now, out);
     if (broken_ || !unsynced_)
       return;
     if (full_ && now < try_at_) {
@@ -69,10 +76,36 @@ public:
   /// Returns true while writes wait for space.
   [[nodiscard]] bool is_full() const { return full_; }
 
+  /// Returns the reason why a restart would miss the data; empty while the files are in place.
+  [[nodiscard]] const std::string& lost_files() const { return lost_files_; }
+
   [[nodiscard]] Store& store() { return store_; }
   [[nodiscard]] const Store& store() const { return store_; }
 
 private:
+  void watch_files(instant now, outbox& out) {
+    if (broken_)
+      return;
+    if (now >= check_at_) {
+      check_at_ = now + check_after;
+      check_files(out);
+    }
+    out.wake(check_at_);
+  }
+
+  void check_files([[maybe_unused]] outbox& out) {
+    if constexpr (detail::file_checker<Store>) {
+      const auto good = store_.check_files();
+      const bool was_good = std::exchange(lost_files_, good ? "" : good.error().detail).empty();
+      if (good || !was_good)
+        return;
+      full_ = unsynced_ = true; // the first sync that succeeds reports the end
+      out.tell(node_event{.what = node_event::kind::storage_full,
+                          .code = good.error().code,
+                          .detail = lost_files_});
+    }
+  }
+
   /// Syncs and confirms only the ballot, so that elections continue while the disk is full.
   void keep_ballots(outbox& out) {
     if constexpr (ballot_keeper<Store>) {
@@ -106,7 +139,9 @@ private:
   /// Stops without a retry, because a failed write or sync leaves the store's content unknown (D4).
   void give_up(const failure& why, outbox& out) {
     broken_ = true;
-    out.tell(store_failed{why.detail});
+    check_files(out);
+    if (lost_files_.empty()) // otherwise the disk counts as hanging
+      out.tell(store_failed{why.detail});
   }
 
   Store store_;
@@ -114,6 +149,8 @@ private:
   generation written_; ///< the last durable write
   generation ballots_; ///< the last write whose ballot is durable
   instant try_at_ = {};
+  instant check_at_ = {};
+  std::string lost_files_;
   bool unsynced_ = false;
   bool full_ = false;
   bool broken_ = false;

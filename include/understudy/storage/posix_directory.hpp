@@ -18,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <set>
 #include <span>
@@ -179,6 +180,11 @@ public:
     return {};
   }
 
+  bool is_removed() const override {
+    struct stat found{};
+    return ::fstat(file_.get(), &found) == 0 && found.st_nlink == 0;
+  }
+
 private:
   static constexpr std::size_t small_write_max = 32 << 10;
   static constexpr off_t shrink_bytes = 8 << 20;
@@ -205,6 +211,7 @@ private:
 enum class access : std::uint8_t {
   look, ///< reads files; another process may hold the directory
   hold, ///< reads and writes files, and locks the directory until the process closes it or ends
+  read, ///< locks the directory as `hold` does, but needs no permission to write
 };
 
 /// A directory of a real file system. The file system must be local, because the directory is
@@ -224,8 +231,8 @@ public:
               + path);
     if (!opened)
       return detail::system_failure("open", path, errno);
-    if (how == access::hold) {
-      if (::faccessat(opened.get(), ".", R_OK | W_OK | X_OK, 0) != 0)
+    if (how != access::look) {
+      if (how == access::hold && ::faccessat(opened.get(), ".", R_OK | W_OK | X_OK, 0) != 0)
         return detail::system_failure("write to", path, errno);
       if (::flock(opened.get(), LOCK_EX | LOCK_NB) != 0) {
         if (errno == EWOULDBLOCK)
@@ -289,20 +296,33 @@ public:
     return detail::system_failure("read the attributes of", of(at), why);
   }
 
+  bool has_lost(std::string_view name) const override {
+    const std::string at{name};
+    const auto is_missing = [] { return errno == ENOENT || errno == ENOTDIR; };
+    struct stat held{};
+    struct stat by_path{};
+    if (::fstatat(directory_.get(), at.c_str(), &held, 0) != 0
+        || ::stat((whole_path_ / at).c_str(), &by_path) != 0)
+      return is_missing();
+    return held.st_dev != by_path.st_dev || held.st_ino != by_path.st_ino;
+  }
+
   expected<std::unique_ptr<file>> open(std::string_view name) override {
     // Falls back to read-only access, so that read-only disks can be inspected.
     const std::string at{name};
     descriptor opened{::openat(directory_.get(), at.c_str(), O_RDWR | O_CLOEXEC)};
-    if (!opened && (errno == EROFS || errno == EACCES))
+    if (!opened && (errno == EROFS || errno == EACCES || errno == EPERM))
       opened = descriptor{::openat(directory_.get(), at.c_str(), O_RDONLY | O_CLOEXEC)};
     return made(std::move(opened), "open", at);
   }
 
   expected<std::unique_ptr<file>> create(std::string_view name) override {
     const std::string at{name};
-    return made(descriptor{::openat(directory_.get(), at.c_str(),
-                                    O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)},
-                "create", at);
+    descriptor opened{
+        ::openat(directory_.get(), at.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
+    if (!opened && errno == ENOENT && at.find('/') == at.npos) // as on a full disk, nothing is lost
+      return fail(errc::storage_full, path_ + ": the directory was removed");
+    return made(std::move(opened), "create", at);
   }
 
   expected<void> make_subdirectory(std::string_view name) override {
@@ -339,7 +359,10 @@ public:
 
 private:
   posix_directory(descriptor opened, std::string path)
-      : directory_{std::move(opened)}, path_{std::move(path)} {}
+      : directory_{std::move(opened)}, path_{std::move(path)} {
+    std::error_code unknown;
+    whole_path_ = std::filesystem::current_path(unknown) / path_;
+  }
 
   [[nodiscard]] std::string of(const std::string& name) const { return path_ + "/" + name; }
 
@@ -358,6 +381,7 @@ private:
 
   descriptor directory_;
   std::string path_;
+  std::filesystem::path whole_path_; ///< the process may change its working directory
   std::set<std::string>
       entered_; ///< subdirectories with newly moved files, which `sync` must also sync
 };

@@ -147,6 +147,15 @@ public:
     return runs_.take();
   }
 
+  /// Returns the name of a segment that another program has removed or replaced; empty if none.
+  [[nodiscard]] std::string lost_segment() const {
+    for (const auto& one : segments_)
+      if (auto name = to_string(one.name); in_->has_lost(name))
+        return name;
+    return current_.content && current_.content->is_removed() ? to_string(segments_.back().name)
+                                                              : "";
+  }
+
   /// Sets the cluster for the headers of new segments.
   void enter(cluster_id cluster) { owner_.cluster = cluster; }
 

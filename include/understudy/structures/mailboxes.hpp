@@ -80,6 +80,8 @@ public:
   carrier::reply apply(const carrier& c, const applied_at& at);
   carrier::reply apply_carrier(const carrier& c, const applied_at& at,
                                const understudy::detail::carried_applier& apply_carried);
+  /// Internal: sets aside the message whose command has thrown in a copy of this state.
+  void set_aside_submitter(const understudy::detail::carried_failure& of, const applied_at& at);
   [[nodiscard]] mail::take::reply query(const mail::take& q) const;
   [[nodiscard]] mail::take_timed::reply query(const mail::take_timed& q, const read_at& at) const;
   [[nodiscard]] mail::take_full::reply query(const mail::take_full& q, const read_at& at) const;

@@ -68,6 +68,7 @@ struct exchange_parts {
   std::function<void(const bytes&)> store_records = {}; ///< see `network_wish`, also for `voters`
   std::vector<member_place> voters = {};
   std::optional<security::credentials> certificates = {}; ///< the status reports their dates
+  std::shared_ptr<void> renewal = nullptr;                ///< follows the files of the certificates
 };
 
 /// The state of the broker. All of it runs in the thread that has the sockets.

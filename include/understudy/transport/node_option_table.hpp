@@ -50,6 +50,8 @@ public:
          {"authority", &files_.authority, "authority that signs certificates (PEM)", "FILE"},
          {"cluster-name", &tcp.cluster_name, "DNS name that certifies any node", "NAME"},
          {"cluster-key", &key_file_, "file with a secret key that all nodes share", "FILE"},
+         {"second-cluster-key", &second_key_file_, "a key that is also accepted, during a change",
+          "FILE"},
          {"insecure", &tcp.insecure, "admit all peers"},
          {"no-polling", &no_polling_, "save processor time under load, and accept more latency"},
          {"tolerate-refusals", &tolerates_, "a refused connection does not mean a node's end"}});
@@ -91,6 +93,11 @@ public:
       load_certificates();
     if (!key_file_.empty())
       tcp_.key = checked("--cluster-key", security::cluster_key::load(key_file_));
+    if (!second_key_file_.empty()) {
+      refuse_if(!tcp_.key && key_file_.empty(), "--second-cluster-key needs --cluster-key");
+      tcp_.second_key
+          = checked("--second-cluster-key", security::cluster_key::load(second_key_file_));
+    }
     if (const auto good = places_of(tcp_); !good && !tcp_.listen.empty() && errors.size() == before)
       refuse_if(true, renamed(good.error().detail, {{"listen: ", "--listen: "},
                                                     {"advertise: ", "--advertise: "},
@@ -192,6 +199,7 @@ private:
   tcp_options& tcp_;
   security::tls_files files_;
   std::string key_file_;
+  std::string second_key_file_;
   std::string timing_{to_string(node_.timing)};
   bool no_polling_ = false;
   bool tolerates_ = !tcp_.limits.refused_means_ended;

@@ -22,6 +22,7 @@
 #include <caf/io/middleman.hpp>
 #include <caf/io/network/multiplexer.hpp>
 
+#include <cstdio>
 #include <memory>
 #include <string>
 #include <utility>
@@ -39,6 +40,27 @@ namespace detail {
   return std::move(*made);
 }
 
+/// Checks that the certificates suit the node, and follows their files while the result exists.
+[[nodiscard]] inline expected<std::shared_ptr<void>> use_certificates(const tcp_options& o,
+                                                                      const network_wish& wish) {
+  if (!o.certificates)
+    return nullptr;
+  if (!wish.is_client)
+    if (auto good = o.certificates->accept_connections(); !good)
+      return tl::unexpected<failure>{std::move(good.error())};
+  if (const auto names = o.certificates->current().names();
+      wish.resumes && !protocol::detail::is_certificate_of(wish.name, names, o.cluster_name))
+    return fail(
+        protocol::detail::is_certificate_of(wish.new_name, names, {}) ? errc::not_trusted
+                                                                      : errc::invalid_option,
+        "the certificate is not for " + wish.name + ", the name of this node in the roster");
+  // Several nodes can share the certificates, so the reports may outlast the log of this node.
+  return o.certificates->follow_files([](const expected<void>& done) {
+    if (!done)
+      std::fprintf(stderr, "understudy: not reloaded: %s\n", done.error().detail.c_str());
+  });
+}
+
 [[nodiscard]] inline expected<opened_network>
 open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   if (!system.has_middleman())
@@ -47,16 +69,9 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   auto places = places_of(o);
   if (!places)
     return tl::unexpected<failure>{std::move(places.error())};
-  if (o.certificates && !wish.is_client)
-    if (auto good = o.certificates->accept_connections(); !good)
-      return tl::unexpected<failure>{std::move(good.error())};
-  if (o.certificates && wish.resumes)
-    if (const auto names = o.certificates->current().names();
-        !protocol::detail::is_certificate_of(wish.name, names, o.cluster_name))
-      return fail(
-          protocol::detail::is_certificate_of(wish.new_name, names, {}) ? errc::not_trusted
-                                                                        : errc::invalid_option,
-          "the certificate is not for " + wish.name + ", the name of this node in the roster");
+  auto renewal = use_certificates(o, wish);
+  if (!renewal)
+    return tl::unexpected<failure>{std::move(renewal.error())};
   auto limits = limits_of(o, wish.service);
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
@@ -84,7 +99,8 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                      .log = wish.log,
                      .store_records = std::move(wish.store_records),
                      .voters = std::move(wish.voters),
-                     .certificates = o.certificates});
+                     .certificates = o.certificates,
+                     .renewal = std::move(*renewal)});
   parts->switchboard.was_at(wish.former_address);
   const auto exchange = loop_broker::start(
       loop, [parts](caf::io::broker* self) { return run_exchange(self, parts); });

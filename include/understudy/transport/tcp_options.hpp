@@ -48,6 +48,9 @@ struct tcp_options {
   /// Threads poll only in a dense stream of requests, to lower the latency. 0 turns polling off.
   interval poll_limit = std::chrono::microseconds{100};
   timing times_of = timing::standard; ///< Internal: the profile that `set_timing` has written
+  /// A key that peers may prove in place of `key`, while the cluster changes its key. This process
+  /// opens its own connections with `key`.
+  std::optional<security::cluster_key> second_key = {};
 };
 
 /// Writes the times of a profile now: see `set_timing` of `node_options`.

@@ -46,7 +46,8 @@ inline void leave_room_for_files(protocol::switchboard_options& limits, std::siz
   limits.connection.trust = {.key = o.key,
                              .require_certificate = o.certificates.has_value(),
                              .cluster_name = o.cluster_name,
-                             .service = service};
+                             .service = service,
+                             .second_key = o.second_key};
   return limits;
 }
 
@@ -57,6 +58,8 @@ struct tcp_places {
 };
 
 [[nodiscard]] inline expected<tcp_places> places_of(const tcp_options& o) {
+  if (o.second_key && !o.key)
+    return fail(errc::invalid_option, "second_key needs key");
   auto listen = protocol::parse_host_and_port(o.listen);
   if (!listen)
     return fail(errc::invalid_option, "listen: " + listen.error().detail);

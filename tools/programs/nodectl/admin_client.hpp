@@ -63,6 +63,7 @@ struct reply {
   std::string bytes = {};   ///< the body, unless it is a stream or a file
   std::string cluster = {}; ///< empty if the response names none
   std::string tag = {};     ///< the header `ETag`
+  std::string warning = {}; ///< the reason why a restore from a file may fail
 
   [[nodiscard]] bool succeeded() const { return how == contact::answered && status < 400; }
 };

@@ -6,8 +6,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/member_name.hpp>
+#include <understudy/recovery/rebuild.hpp>
 #include <understudy/recovery/remains_image.hpp>
-#include <understudy/recovery/replay.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/typed_machine.hpp>

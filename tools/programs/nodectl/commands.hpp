@@ -56,7 +56,7 @@ public:
     const auto all = open_paths();
     if (!all)
       return refuse(all.error());
-    return c == "rescue" ? rescue(*all) : recover(*all);
+    return c == "rescue" ? report(rescue(*all, told_)) : recover(*all);
   }
 
 private:
@@ -197,6 +197,7 @@ private:
   exit_code download(const std::vector<std::string>& places, const request& what) {
     const auto then
         = told_.replace ? understudy::if_exists::replace : understudy::if_exists::refuse;
+    auto status = exit_code::unknown;
     for (const auto& at : places) {
       understudy::remains_draft draft{told_.file, then};
       if (const auto done = draft.begin(); !done)
@@ -206,12 +207,20 @@ private:
         return refuse(data.error());
       if (!*data)
         continue;
+      if (told_.before > 0) {
+        const auto why = why_not_before(**data, told_.before);
+        if (why.empty())
+          return report(go_back(**data, told_, then));
+        asker_.complain(at, {.body = {{"error", "rejected"}, {"detail", why}}});
+        status = exit_code::no;
+        continue;
+      }
       if (const auto done = draft.keep(); !done)
         return refuse(done.error());
       out_ << "saved " << draft.size() << " bytes, up to " << last_entry_of(**data) << '\n';
       return exit_code::done;
     }
-    return asker_.show_complaints(exit_code::unknown);
+    return asker_.show_complaints(status);
   }
 
   /// Writes the data of one node to `draft`, and verifies it. Adds a complaint and returns nothing
@@ -229,6 +238,8 @@ private:
     auto got = nodes_.ask(at, what);
     if (!written)
       return tl::unexpected{written.error()};
+    if (!got.warning.empty())
+      err_ << "nodectl: warning: " << printable(got.warning) << '\n';
     if (got.succeeded()) {
       auto data = draft.verify("the received file", progress.of("checking"));
       if (data)
@@ -269,11 +280,10 @@ private:
     return all;
   }
 
-  exit_code rescue(const std::vector<understudy::remains>& all) {
-    const auto report = nodectl::rescue(all, told_);
-    if (!report)
-      return refuse(report.error());
-    out_ << printable(*report) << '\n';
+  exit_code report(const understudy::expected<std::string>& outcome) {
+    if (!outcome)
+      return refuse(outcome.error());
+    out_ << printable(*outcome) << '\n';
     return exit_code::done;
   }
 

@@ -109,9 +109,9 @@ public:
       what.headers = {{"If-None-Match", got.tag}};
   }
 
-private:
   json_tree ask(request what) { return fetch(with_options(std::move(what))); }
 
+private:
   json_tree fetch(const request& what) { return parse(send(what)); }
 
   [[nodiscard]] request with_options(request what) const {

@@ -9,6 +9,7 @@
 
 #include "data_client.hpp"
 #include "data_text.hpp"
+#include "history.hpp"
 #include "options.hpp"
 #include "tables.hpp"
 
@@ -33,6 +34,7 @@ public:
     const std::map<std::string_view, void (data_commands::*)()> all{
         {"api", &data_commands::list_requests},
         {"call", &data_commands::call},
+        {"history", &data_commands::history},
         {"send", &data_commands::send},
         {"actors", &data_commands::list_actors},
         {"actor", &data_commands::show_actor},
@@ -183,6 +185,8 @@ private:
                       exit_code::bad_options);
     return body;
   }
+
+  void history() { print_history(told_, service_, out_, err_); }
 
   // -- named actors -------------------------------------------------------------------------------
 

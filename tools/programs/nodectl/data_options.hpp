@@ -28,6 +28,9 @@ struct data_options {
   std::optional<std::uint64_t> version = {};
   std::optional<std::string> key = {}; ///< the idempotency key
   std::optional<std::string> delay = {};
+  std::optional<std::uint64_t> from = {}; ///< the first entry for `history`
+  std::optional<std::uint64_t> to = {};
+  std::string actor = {};
   bool follows = false;
   bool only_stuck = false;
   bool all = false;
@@ -35,13 +38,24 @@ struct data_options {
 };
 
 [[nodiscard]] inline bool is_data_command(std::string_view name) {
-  constexpr std::array<std::string_view, 11> all{
-      "api",    "call",        "send",         "actors",      "actor", "aside",
-      "revive", "erase-aside", "erase-actors", "raise-kinds", "queues"};
+  constexpr std::array<std::string_view, 12> all{
+      "api",    "call",        "send",         "actors",      "actor",  "aside",
+      "revive", "erase-aside", "erase-actors", "raise-kinds", "queues", "history"};
   return std::ranges::count(all, name) > 0;
 }
 
 namespace detail {
+
+inline void add_history(CLI::App& app, data_options& o, key_options& common) {
+  auto* history = app.add_subcommand("history", "print the commands in the log, newest last");
+  add_number(*history, "--from", o.from, "the first entry; default: the oldest that is kept");
+  add_number(*history, "--to", o.to, "the last entry; default: the newest");
+  history->add_option("--request", o.request, "only this command or message")->type_name("NAME");
+  history->add_option("--actor", o.actor, "only this actor, or with a final slash all below it")
+      ->type_name("KIND/NAME");
+  history->add_flag("--all", o.all, "also the routine commands of the hosts of named actors");
+  history->add_flag("--json", common.as_json, "print a JSON object on each line");
+}
 
 /// Call it after `add_key_commands`, whose flags `common` has.
 inline void add_data_commands(CLI::App& app, data_options& o, key_options& common) {
@@ -126,6 +140,8 @@ inline void read_data_arguments(std::string_view command, data_options& o, bool 
                   return c <= ' ' || c > '~';
                 })))
     found.emplace_back("--key must consist of visible ASCII characters");
+  if (o.from && o.to && o.from > o.to)
+    found.emplace_back("--from must not be after --to");
   if (o.delay == "")
     found.emplace_back("--delay must be a number of seconds");
   if (command == "actor" && !o.name)

@@ -169,6 +169,7 @@ public:
     auto got = result(failed);
     got.cluster = header(understudy::web::cluster_header);
     got.tag = header("ETag");
+    got.warning = header(understudy::web::warning_header);
     return got;
   }
 

@@ -39,7 +39,7 @@ struct options {
   std::string node = {};                      ///< name or id of the node to ask; may be empty
   std::string file = {};                      ///< of the commands that write or read a backup
   std::vector<std::string> paths = {};        ///< files and directories for `recover` and `rescue`
-  std::uint64_t before = 0;                   ///< the first entry that `rescue` leaves out
+  std::uint64_t before = 0;                   ///< the first entry that a backup leaves out
   nlohmann::ordered_json settings = {};       ///< the settings to change; null: none
   bool replace = false;                       ///< `backup` may replace its file
   std::string program = {};                   ///< for `restore`; empty: search beside nodectl
@@ -85,6 +85,8 @@ EXAMPLES
   nodectl --admin https://a.example:9080 --authority ca.pem --token-file admin.token top
   nodectl --admin 127.0.0.1:9081,127.0.0.1:9082 events --follow
   nodectl --admin 127.0.0.1:9081,127.0.0.1:9082 backup monday.backup
+  nodectl --admin 127.0.0.1:9081 history --actor order/acme/
+  nodectl --admin 127.0.0.1:9081 backup --before 1742 earlier.backup
   nodectl verify monday.backup
   nodectl restore monday.backup --name a --data /var/lib/a --listen 127.0.0.1:7001
   nodectl --admin 127.0.0.1:9084 save d.left
@@ -266,6 +268,10 @@ inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::strin
       add_file(command, "the new file", o);
       command.add_flag("--replace", o.replace,
                        "replace an existing FILE when the new backup is complete");
+      command.add_option("--before", o.before, "go back to before this entry of the history")
+          ->type_name("ENTRY")
+          ->check(CLI::PositiveNumber)
+          ->excludes("--before-failure");
     }
     if (row.command.view == reply_view::remains)
       command.add_option("FILE", o.file, "the new file, which must not exist")->required();
@@ -355,6 +361,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
   detail::add_file_commands(app, o);
   detail::add_key_commands(app, o.keys, o.count);
   detail::add_data_commands(app, o.data, o.keys);
+  detail::add_history(app, o.data, o.keys);
   app.footer(std::string{detail::footer});
 
   const auto end = [&](exit_code status, std::string text) {

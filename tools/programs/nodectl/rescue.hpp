@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Makes a backup from the data of nodes whose state machine has stopped, for `nodectl rescue`.
+/// Makes a backup that ends before an entry, for `nodectl rescue` and `nodectl backup --before`.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/recovery/backup.hpp>
@@ -12,6 +12,7 @@
 #include "options.hpp"
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,39 @@ rescue(const std::vector<understudy::remains>& all, const options& told) {
              + std::to_string(all[newest].last().index.value);
     });
   });
+}
+
+/// Returns why a node's backup cannot go back to before `first`; empty if it can.
+[[nodiscard]] inline std::string why_not_before(const understudy::remains& all,
+                                                std::uint64_t first) {
+  if (const auto& base = all.kept.base; base && base->at.index.value >= first)
+    return "the kept history begins with entry " + std::to_string(base->at.index.value + 1)
+           + ". Add the other nodes to --admin, which may have more, or restore an older backup";
+  if (all.last().index.value < first)
+    return "the log ends with " + last_entry_of(all) + "; take the entry from nodectl history";
+  return {};
+}
+
+/// Writes the entries of a backup before `told.before` to `told.file`, and returns a report.
+[[nodiscard]] inline understudy::expected<std::string>
+go_back(const understudy::remains& all, const options& told, understudy::if_exists then) {
+  const understudy::log_index first{told.before};
+  std::uint64_t later = 0;
+  const auto count = [&](const understudy::entry& e) {
+    later += e.as<understudy::command>() ? 1U : 0U;
+    return true;
+  };
+  return understudy::entry_reader{all}
+      .visit_from(first.next(), count)
+      .and_then([&] { return backup_before(all, first); })
+      .and_then([&](understudy::remains backup) {
+        backup.failed.reset();
+        return save_remains(backup, told.file, then).map([&] {
+          return "saved up to " + last_entry_of(backup) + ", without entry "
+                 + std::to_string(told.before) + " and " + std::to_string(later)
+                 + (later == 1 ? " later command" : " later commands");
+        });
+      });
 }
 
 } // namespace nodectl

@@ -18,6 +18,7 @@
 namespace understudy {
 
 class incarnations;
+struct machine_kind;
 
 /// The state that the actors of one incarnation share with the node's handles. Thread-safe.
 struct node_context {
@@ -41,7 +42,7 @@ struct node_context {
   /// Completes calls outside of the event loop, and outside of CAF's threads, which may all wait.
   /// Set before the actors start.
   std::unique_ptr<const detail::side_thread> replies;
-  std::string service;
+  const machine_kind* kind = nullptr; ///< set before the actors start
   call_intake calls;
   exit_latch exits;                     ///< counts the node's running actors
   std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles

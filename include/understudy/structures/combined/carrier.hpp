@@ -5,17 +5,20 @@
 /// Lets a command of one member carry commands for the whole combined machine.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/carried_failure.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
 #include <understudy/machine.hpp>
 
 #include <concepts>
 #include <functional>
+#include <optional>
 #include <vector>
 
 namespace understudy::detail {
 
 /// Applies a carried command. After a failure nothing has changed. The command may also change the
-/// member that carries it.
+/// member that carries it. It throws only `carried_failure`.
 using carried_applier = std::function<expected<void>(const bytes& command)>;
 
 /// The command `M::carrier` has a function `carried()`, which returns its encoded commands. Its
@@ -45,6 +48,17 @@ template <has_carrier M, class Result, class Use>
 [[nodiscard]] expected<Result> with_carrier(const bytes& command, Use use) {
   return read_and_use<Result, typename M::carrier>(*wire::split_request(command.view()), "command",
                                                    use);
+}
+
+/// Applies a carrier to `trial`, and returns the first exception of its commands.
+[[nodiscard]] inline std::optional<carried_failure>
+failure_of_carried(machine_port& trial, const bytes& carrier, const applied_at& at) {
+  try {
+    static_cast<void>(trial.apply(carrier, at, nullptr));
+    return std::nullopt;
+  } catch (const carried_failure& failed) {
+    return failed;
+  }
 }
 
 } // namespace understudy::detail

@@ -20,8 +20,8 @@
 #include <algorithm>
 #include <concepts>
 #include <cstdint>
+#include <exception>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -242,11 +242,18 @@ private:
       return fail(errc::version_not_in_use, "it needs a newer version of the state machine than "
                                                 + std::to_string(run.version));
     bytes report;
-    auto done = apply(run, command, report);
+    expected<bytes> done;
+    try {
+      done = apply(run, command, report);
+    } catch (const std::exception& e) {
+      throw carried_failure{name_of(command), e.what()};
+    } catch (...) {
+      throw carried_failure{name_of(command), "an object that is not a std::exception"};
+    }
     // The gate has decoded the command, so this build is incompatible. A refusal would differ from
     // the result on the other nodes.
     if (!done && done.error().code == errc::undecodable)
-      throw std::runtime_error{done.error().detail};
+      throw carried_failure{name_of(command), done.error().detail};
     return std::move(done).map([&](bytes reply) {
       run.carried->applied.push_back({command, std::move(reply), std::move(report)});
     });

@@ -70,6 +70,17 @@ public:
     return std::exchange(carried_, std::nullopt);
   }
 
+  /// A trial on a copy finds one carried command that throws. The next trial skips that command.
+  void defuse(const bytes& command, const applied_at& at) override {
+    const auto part = wire::split_address(command);
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      if constexpr (detail::has_carrier<typename Tag::machine>)
+        if (Tag::number == part.member && detail::is_carrier<typename Tag::machine>(part.body))
+          while (const auto failed = detail::failure_of_carried(*copy(), command, at))
+            machine_.template member<Tag>().set_aside_submitter(*failed, at);
+    });
+  }
+
   [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
     return members::answer(machine_, query, at, version_);
   }

@@ -194,11 +194,22 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
   };
   for (const auto& one : c.results) {
     reply.refusals.emplace_back();
-    reply.verdicts.push_back(
-        detail::apply_result(all_, one, at, one.command.empty() ? nullptr : submit));
+    try {
+      reply.verdicts.push_back(
+          detail::apply_result(all_, one, at, one.command.empty() ? nullptr : submit));
+    } catch (understudy::detail::carried_failure& failed) {
+      failed.submitter = one.of.name;
+      throw;
+    }
     all_.messages.offer_space(all_.free_bytes(), at);
   }
   return reply;
+}
+
+UNDERSTUDY_SEAM void mailboxes::set_aside_submitter(const understudy::detail::carried_failure& of,
+                                                    const applied_at& at) {
+  all_.set_aside(all_.messages.mailbox_of(of.submitter).turn,
+                 "it has stopped the cluster: " + of.text().substr(0, mail::reason_bytes_max), at);
 }
 
 UNDERSTUDY_SEAM mail::take::reply mailboxes::query(const mail::take& q) const {

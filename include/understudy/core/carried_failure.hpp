@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <stdexcept>
+#include <string>
+#include <utility>
+
+namespace understudy::detail {
+
+/// The exception of a command that another command carries. `what` has the original text.
+struct carried_failure : std::runtime_error {
+  carried_failure(std::string of, const std::string& why)
+      : runtime_error{why}, command_name{std::move(of)} {}
+
+  [[nodiscard]] std::string text() const {
+    return "apply(" + command_name + ", submitted by " + submitter + ") threw: " + what();
+  }
+
+  std::string command_name;
+  std::string submitter; ///< the carrier sets it
+};
+
+} // namespace understudy::detail
