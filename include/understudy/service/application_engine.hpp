@@ -40,8 +40,9 @@ namespace understudy::detail {
   return 0;
 }
 
-UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config, service_options options,
-                                    const application& what) {
+[[nodiscard]] UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config,
+                                                  service_options options,
+                                                  const application& what) {
   if (!options.verify.empty())
     return verify_backup(options.verify, what);
   if (!options.admin.api.machine)
@@ -65,8 +66,8 @@ UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config, service_op
   return static_cast<int>(status);
 }
 
-UNDERSTUDY_SEAM int run_application(int argc, char** argv, service_options defaults,
-                                    const application& what) {
+[[nodiscard]] UNDERSTUDY_SEAM int run_application(int argc, char** argv, service_options defaults,
+                                                  const application& what) {
   networked_config config;
   config.share_work();
   auto options = service_options_from(config, argc, argv, std::move(defaults));
