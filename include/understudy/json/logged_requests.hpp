@@ -6,10 +6,8 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/json/catalog.hpp>
+#include <understudy/json/logged_mail.hpp>
 #include <understudy/json/mail_json.hpp>
-#include <understudy/structures/mailboxes/caller_requests.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/name_requests.hpp>
 #include <understudy/wire/members.hpp>
 
 #include <algorithm>
@@ -99,7 +97,7 @@ private:
 
   /// Adds the contents of a command of `mailboxes`, or names its actor.
   void open_mail(logged_request& whole, const bytes& body) {
-    namespace mail = structures::mail;
+    namespace mail = logged_mail;
     if (whole.is_called("letter")) {
       add_letter(decoded<mail::letter>(body), whole.sender);
     } else if (whole.is_called("send") || whole.is_called("send_keyed")) {
@@ -112,15 +110,15 @@ private:
       whole.actor = what.kind + (what.kind.empty() ? "" : "/") + what.name;
       whole.actor_is_prefix = what.is_prefix;
     } else if (whole.is_called("finish")) {
-      add_results(decoded<mail::finish>(body).results);
+      add_results<mail::result>(body);
     } else if (whole.is_called("finish_timed")) {
-      add_results(decoded<mail::finish_timed>(body).results);
+      add_results<mail::timed_result>(body);
     } else if (whole.is_called("finish_submitting") && whole.sender.empty()) {
-      add_results(decoded<mail::finish_submitting>(body).results);
+      add_results<mail::submitting_result>(body);
     }
   }
 
-  void add_letter(const structures::mail::letter& what, const std::string& sender) {
+  void add_letter(const logged_mail::letter& what, const std::string& sender) {
     const auto* kind = all_.kind_of(what.to);
     const auto* type = kind ? type_of(what.body.data, {}, kind->requests) : nullptr;
     found_.push_back({.name = type ? type->name : "message",
@@ -129,28 +127,35 @@ private:
                       .fields = std::bind_front(fields_of, type, what.body.data)});
   }
 
-  template <class Result> void add_results(const std::vector<Result>& results) {
-    for (const auto& one : results)
-      add_result({one});
+  template <class Result> void add_results(const bytes& body) {
+    for (const auto& one : decoded<std::vector<Result>>(body))
+      add_result(one);
   }
 
-  void add_result(const structures::mail::timed_result& r) {
-    const auto& actor = r.of.name;
+  void add_result(const logged_mail::submitting_result& r) {
     if (!r.command.empty())
-      add_command(r.command, actor);
-    found_.push_back({.name = "result",
-                      .actor = actor,
-                      .fields = std::bind_front(result_fields, all_.kind_of(actor), r)});
-    for (const auto& one : r.letters)
-      add_letter(one, actor);
+      add_command(r.command, r.timed.plain.actor);
+    add_result(r.timed);
+  }
+
+  void add_result(const logged_mail::timed_result& r) {
+    add_result(r.plain);
     for (const auto& one : r.timers)
       if (one.body)
-        add_letter({actor, *one.body}, actor);
+        add_letter({r.plain.actor, *one.body}, r.plain.actor);
+  }
+
+  void add_result(const logged_mail::result& r) {
+    found_.push_back({.name = "result",
+                      .actor = r.actor,
+                      .fields = std::bind_front(result_fields, all_.kind_of(r.actor), r)});
+    for (const auto& one : r.letters)
+      add_letter(one, r.actor);
   }
 
   [[nodiscard]] static std::string result_fields(const catalog::kind* kind,
-                                                 const structures::mail::result& r) {
-    using enum structures::mail::ending;
+                                                 const logged_mail::result& r) {
+    using enum logged_mail::ending;
     std::string all;
     if (r.how != handled)
       all = bytes_field(r.how == refused ? "refused" : "failed", r.reply.text());
