@@ -26,8 +26,6 @@ struct web_tier {
   struct usage {
     std::uint64_t requests = 0;
     std::uint64_t bytes = 0;
-
-    template <class Archive> void serialize(Archive& archive) { archive(requests, bytes); }
   };
 
   /// The reply to a request: its number among the requests of its address, and whether it exceeds
@@ -35,8 +33,6 @@ struct web_tier {
   struct verdict {
     std::uint64_t count = 0;
     bool over_limit = false;
-
-    template <class Archive> void serialize(Archive& archive) { archive(count, over_limit); }
   };
 
   /// One request of a client.
@@ -44,32 +40,24 @@ struct web_tier {
     using reply = verdict;
     std::string address;
     std::uint64_t bytes = 0;
-
-    template <class Archive> void serialize(Archive& archive) { archive(address, bytes); }
   };
 
   /// Returns the usage of an address.
   struct lookup {
     using reply = usage;
     std::string address;
-
-    template <class Archive> void serialize(Archive& archive) { archive(address); }
   };
 
   /// A digest to compare the states of two nodes, and the busiest addresses.
   struct summary {
     std::uint64_t digest = 0; ///< of the whole state
     std::vector<std::pair<std::string, std::uint64_t>> busiest;
-
-    template <class Archive> void serialize(Archive& archive) { archive(digest, busiest); }
   };
 
   /// Returns a summary.
   struct summarize {
     using reply = summary;
     std::uint32_t most = 0; ///< maximum number of addresses in the summary
-
-    template <class Archive> void serialize(Archive& archive) { archive(most); }
   };
 
   using commands = understudy::commands<hit>;
@@ -102,8 +90,6 @@ struct web_tier {
   }
 
   std::map<std::string, usage> by_address;
-
-  template <class Archive> void serialize(Archive& archive) { archive(by_address); }
 };
 
 } // namespace demo

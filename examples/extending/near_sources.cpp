@@ -14,14 +14,12 @@ struct tally {   // the business data
   struct count { // a command and its reply
     using reply = int;
     std::string what;
-    template <class Archive> void serialize(Archive& archive) { archive(what); }
   };
   using commands = understudy::commands<count>;
 
   int apply(const count& c) { return ++counts[c.what]; }
 
   std::map<std::string, int> counts;
-  template <class Archive> void serialize(Archive& archive) { archive(counts); }
 };
 UNDERSTUDY_MESSAGES_OF(tally_messages, tally)
 

@@ -16,14 +16,12 @@ using namespace std::chrono_literals;
 struct visits {
   struct add {
     using reply = int;
-    template <class Archive> void serialize(Archive&) {}
   };
   using commands = understudy::commands<add>;
 
   int apply(const add&) { return ++count; }
 
   int count = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(count); }
 };
 UNDERSTUDY_MESSAGES_OF(visits_messages, visits)
 

@@ -22,14 +22,12 @@ struct calendar {
   struct claim {
     using reply = bool; ///< true for the first claim of the night
     int night = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(night); }
   };
   using commands = understudy::commands<claim>;
 
   bool apply(const claim& c) { return std::exchange(taken, std::max(taken, c.night)) < c.night; }
 
   int taken = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(taken); }
 };
 UNDERSTUDY_MESSAGES_OF(calendar_messages, calendar)
 

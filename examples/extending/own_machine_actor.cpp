@@ -17,14 +17,12 @@ struct inventory { // the business data
     using reply = int;
     std::string sku;
     int by = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(sku, by); }
   };
   using commands = understudy::commands<move>;
 
   int apply(const move& c) { return stock[c.sku] += c.by; }
 
   std::map<std::string, int> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 
 // Messages between actors of this process. They are not replicated.

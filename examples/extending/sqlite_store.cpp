@@ -279,7 +279,6 @@ struct notes {
   struct add {
     using reply = int;
     std::string text;
-    template <class Archive> void serialize(Archive& archive) { archive(text); }
   };
   using commands = understudy::commands<add>;
   using queries = understudy::queries<>;
@@ -287,7 +286,6 @@ struct notes {
   int apply(const add&) { return ++count; }
 
   int count = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(count); }
 };
 UNDERSTUDY_MESSAGES_OF(notes_messages, notes)
 

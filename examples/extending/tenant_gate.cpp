@@ -18,14 +18,12 @@ struct shop {
     using reply = int; ///< purchases of the tenant so far
     std::string tenant;
     std::string token;
-    template <class Archive> void serialize(Archive& archive) { archive(tenant, token); }
   };
   using commands = understudy::commands<buy>;
 
   int apply(const buy& what) { return ++purchases[what.tenant]; }
 
   std::map<std::string, int> purchases;
-  template <class Archive> void serialize(Archive& archive) { archive(purchases); }
 };
 UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 

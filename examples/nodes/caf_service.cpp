@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A CAF application with a node. Its options come from CAF's file and command line: try --help.
+// A CAF application with a service. Its options come from CAF's file and command line: try --help.
 
-#include <understudy/understudy.hpp>
+#include <understudy/service.hpp>
 
 #include <chrono>
 #include <cstdlib>
@@ -15,20 +15,18 @@ struct inventory {
     using reply = int;
     std::string article;
     int count = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(article, count); }
   };
   using commands = understudy::commands<restock>;
 
   int apply(const restock& what) { return stock[what.article] += what.count; }
 
   std::map<std::string, int> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 using stock_changes = understudy::change_batch<inventory>;
 UNDERSTUDY_MESSAGES_OF(shop_messages, inventory)
 
 struct shop_config : understudy::networked_config {
-  shop_config() { understudy::add_options(*this); }
+  shop_config() { understudy::add_service_options(*this); }
 };
 
 void supplier(caf::event_based_actor* self, const understudy::machine_actor<inventory>& shop) {
@@ -48,23 +46,25 @@ caf::behavior reporter(caf::event_based_actor* self) {
 }
 
 void caf_main(caf::actor_system& system, const shop_config& config) {
-  const auto node = understudy::node_options_from(config, {.name = "shop", .found = true})
-                        .and_then([&](const understudy::node_options& options) {
-                          return understudy::spawn_node<inventory>(system, options);
-                        });
-  if (!node) {
-    std::cerr << node.error() << '\n';
-    std::quick_exit(EXIT_FAILURE);
+  const auto service
+      = understudy::service_options_from(config, {.node = {.name = "shop", .found = true}})
+            .and_then([&](const understudy::service_options& options) {
+              return understudy::start_service<inventory>(system, options);
+            });
+  if (!service) {
+    std::cerr << service.error() << '\n';
+    std::quick_exit(service.error().code == understudy::errc::stopped ? 0 : 1); // after `verify`
   }
 
+  const auto node = service->node();
   const auto reports = system.spawn(reporter);
-  node->subscribe_with_state(reports);
-  node->subscribe_to_changes({}, reports);
-  const auto supplies = system.spawn(supplier, node->actor());
+  node.subscribe_with_state(reports);
+  node.subscribe_to_changes({}, reports);
+  const auto supplies = system.spawn(supplier, node.actor());
 
   const caf::scoped_actor self{system};
-  self->wait_for(supplies, reports); // the handle keeps the node running
-  node->leave().wait();
+  self->wait_for(supplies, reports);
+  service->stop().wait(); // a real service does this at SIGTERM
 }
 
 CAF_MAIN()

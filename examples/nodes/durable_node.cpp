@@ -17,11 +17,9 @@ struct visits {
   struct visit {
     using reply = int;
     std::string who;
-    template <class Archive> void serialize(Archive& archive) { archive(who); }
   };
   struct count {
     using reply = int;
-    template <class Archive> void serialize(Archive&) {}
   };
   using commands = understudy::commands<visit>;
   using queries = understudy::queries<count>;
@@ -30,7 +28,6 @@ struct visits {
   int query(const count&) const { return total; }
 
   int total = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(total); }
 };
 UNDERSTUDY_MESSAGES_OF(visits_messages, visits)
 

@@ -18,7 +18,6 @@ struct tally {
   int apply(const count&) { return ++total; }
 
   int total = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(total); }
 };
 UNDERSTUDY_MESSAGES_OF(tally_messages, tally)
 

@@ -13,14 +13,12 @@ struct inventory {
     using reply = int;
     std::string article;
     int count = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(article, count); }
   };
   using commands = understudy::commands<restock>;
 
   int apply(const restock& what) { return stock[what.article] += what.count; }
 
   std::map<std::string, int> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 

@@ -16,7 +16,6 @@ struct guestbook { // the business data
   struct sign {    // a command and its reply
     using reply = int;
     std::string name;
-    template <class Archive> void serialize(Archive& archive) { archive(name); }
   };
   using commands = understudy::commands<sign>;
 
@@ -26,7 +25,6 @@ struct guestbook { // the business data
   }
 
   std::vector<std::string> names;
-  template <class Archive> void serialize(Archive& archive) { archive(names); }
 };
 UNDERSTUDY_MESSAGES_OF(guestbook_messages, guestbook)
 

@@ -14,12 +14,10 @@ struct inventory { // the business data
     using reply = int;
     std::string sku;
     int by = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(sku, by); }
   };
   struct in_stock { // a query and its reply
     using reply = int;
     std::string sku;
-    template <class Archive> void serialize(Archive& archive) { archive(sku); }
   };
   using commands = understudy::commands<restock>;
   using queries = understudy::queries<in_stock>;
@@ -28,7 +26,6 @@ struct inventory { // the business data
   int query(const in_stock& q) const { return stock.contains(q.sku) ? stock.at(q.sku) : 0; }
 
   std::map<std::string, int> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); } // snapshots
 };
 UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 

@@ -19,11 +19,11 @@
 using namespace orders;
 
 /// The bank replies with 200, or with 402 if it declines the card. Each item costs 250 cents.
-std::optional<bool> post_charge(const std::string& url, const order& of) {
+std::optional<bool> post_charge(const std::string& url, const order& of, const std::string& key) {
   httplib::Client bank{url};
   bank.set_connection_timeout(3s);
   const httplib::Params form{{"card", of.card}, {"cents", std::to_string(of.goods.count * 250LL)}};
-  const auto got = bank.Post("/charges", {{"Idempotency-Key", of.payment_key()}}, form);
+  const auto got = bank.Post("/charges", {{"Idempotency-Key", key}}, form);
   if (!got || (got->status != 200 && got->status != 402))
     return std::nullopt;
   return got->status == 200;
@@ -42,11 +42,9 @@ int main(int argc, char** argv) {
   options.admin.api = understudy::describe<shop, order>();
   options.admin.offers = {"place", "stock.get", "order/pay", "order/cancel", "order/get_status"};
   const auto start = [&](understudy::service<shop>& here) {
-    auto& system = here.system();
-    const auto node = here.node();
-    const auto kind = order_kind(std::bind_front(post_charge, bank));
-    here.keep(structures::spawn_host(system, node.member<actors>(), {kind}, {.lease = 2s}).value());
-    here.keep(std::jthread{send_mails, structures::queue_client{system, node.member<mails>()}});
+    here.host<order>({.lease = 2s}, std::bind_front(post_charge, bank));
+    const structures::queue_client queue{here.system(), here.node().member<mails>()};
+    here.keep(std::jthread{send_mails, queue});
   };
   return understudy::run_service<shop>(argc, argv, start, options);
 }

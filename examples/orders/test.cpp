@@ -32,12 +32,12 @@ struct mock_bank {
   int declined = 0;
   bool loses_replies = false;
 
-  std::optional<bool> operator()(const order& of) {
+  std::optional<bool> operator()(const order& of, const std::string& key) {
     if (of.card == "expired") {
       ++declined;
       return false;
     }
-    charges.insert(of.payment_key());
+    charges.insert(key);
     return loses_replies ? std::nullopt : std::optional{true};
   }
 };
@@ -48,7 +48,7 @@ struct scene {
   understudy::testing::actor_bench<shop> bench{{.runs_twice = true}};
 
   scene() {
-    must(bench.host({order_kind(std::ref(bank))}));
+    must(bench.host({structures::kind<order>(std::ref(bank))}));
     must(bench.submit(understudy::to_member<stock>(counters::add{"tea", 10})));
     must(bench.submit(shop::place{.id = "42", .article = "tea", .count = 2}));
   }

@@ -22,14 +22,23 @@ struct account {
     using reply = std::int64_t; ///< the id of the transfer
     std::string to;
     int cents = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(to, cents); }
   };
   struct deposit {
     std::int64_t id = 0;
     int cents = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(id, cents); }
   };
   using messages = us::commands<transfer, deposit>;
+
+  /// The new balance and the deposit commit together, so a failure cannot separate them.
+  std::int64_t handle(const transfer& what, const st::named<account>& me) {
+    if (what.cents <= 0 || what.cents > balance)
+      us::refuse("the balance does not cover this amount");
+    const auto id = static_cast<std::int64_t>(me.message_id().value);
+    book(-id, -what.cents);
+    me.send(what.to, deposit{id, what.cents});
+    return id;
+  }
+  void handle(const deposit& what) { book(what.id, what.cents); }
 
   int balance = 1'000;
   std::vector<std::int64_t> statement; ///< the newest transfers. Those that it sent are negative
@@ -40,25 +49,10 @@ struct account {
     if (statement.size() > 2'000)
       statement.erase(statement.begin());
   }
-  template <class Archive> void serialize(Archive& archive) { archive(balance, statement); }
 };
 
 struct tick {};
 UNDERSTUDY_MESSAGES_OF(bank_messages, st::mailboxes, account, tick)
-
-/// The new balance and the deposit commit together, so a failure cannot separate them.
-caf::behavior serve(caf::event_based_actor*, const st::named<account>& me) {
-  const auto on_transfer = [me](const account::transfer& what) {
-    if (what.cents <= 0 || what.cents > me.state().balance)
-      us::refuse("the balance does not cover this amount");
-    const auto id = static_cast<std::int64_t>(me.message_id().value);
-    me.state().book(-id, -what.cents);
-    me.send<account>(what.to, account::deposit{id, what.cents});
-    return id;
-  };
-  return me.behavior(on_transfer,
-                     [me](const account::deposit& what) { me.state().book(what.id, what.cents); });
-}
 
 caf::behavior customer(caf::event_based_actor* self, const st::named_client& names) {
   self->send(self, tick{});
@@ -76,9 +70,7 @@ caf::behavior customer(caf::event_based_actor* self, const st::named_client& nam
 
 int main(int argc, char** argv) {
   return us::run_service<st::mailboxes>(argc, argv, [](us::service<st::mailboxes>& here) {
-    auto& system = here.system();
-    const auto accounts = st::kind<account>(serve);
-    here.keep(st::spawn_host(system, here.node(), {accounts}, {.lease = 3s}).value());
-    here.spawn(customer, st::named_client{system, here.node()});
+    here.host<account>({.lease = 3s});
+    here.spawn(customer, st::named_client{here.system(), here.node()});
   });
 }

@@ -18,11 +18,9 @@ struct shop {
   struct hold {
     using reply = bool;
     std::string article;
-    template <class Archive> void serialize(Archive& archive) { archive(article); }
   };
   struct overdue {
     using reply = bool;
-    template <class Archive> void serialize(Archive&) {}
   };
   using commands = understudy::commands<hold>;
   using queries = understudy::queries<overdue>;
@@ -40,7 +38,6 @@ struct shop {
   bool query(const overdue&, understudy::read_at at) const { return due() && *due() <= at.stamp; }
 
   std::set<std::pair<understudy::log_time, std::string>> held;
-  template <class Archive> void serialize(Archive& archive) { archive(held); }
 };
 UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 

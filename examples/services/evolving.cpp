@@ -19,14 +19,12 @@ namespace first {
 
 struct item {
   int count = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(count); }
 };
 
 struct restock {
   using reply = item;
   std::string sku = {};
   int by = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(sku, by); }
 };
 
 struct inventory {
@@ -36,7 +34,6 @@ struct inventory {
   item apply(const restock& c) { return {stock[c.sku].count += c.by}; }
 
   std::map<std::string, item> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 
 } // namespace first
@@ -44,9 +41,7 @@ struct inventory {
 struct item {
   int count = 0;
   std::string supplier = "unknown";
-  template <class Archive> void serialize(Archive& archive) {
-    archive(count, understudy::added_in<2>(supplier));
-  }
+  using added = understudy::added_fields<2, &item::supplier>;
 };
 
 struct restock {
@@ -54,9 +49,7 @@ struct restock {
   std::string sku = {};
   int by = 0;
   std::string supplier = "unknown";
-  template <class Archive> void serialize(Archive& archive) {
-    archive(sku, by, understudy::added_in<2>(supplier));
-  }
+  using added = understudy::added_fields<2, &restock::supplier>;
 };
 
 struct inventory {
@@ -66,7 +59,6 @@ struct inventory {
   item apply(const restock& c) { return stock[c.sku] = {stock[c.sku].count + c.by, c.supplier}; }
 
   std::map<std::string, item> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 UNDERSTUDY_MESSAGES_OF(inventory_messages, first::inventory, inventory)
 

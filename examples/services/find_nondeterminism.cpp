@@ -21,12 +21,10 @@ struct bank {
     using reply = std::int64_t;
     std::string account;
     std::int64_t cents = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(account, cents); }
   };
   struct balance {
     using reply = std::int64_t;
     std::string account;
-    template <class Archive> void serialize(Archive& archive) { archive(account); }
   };
   using commands = understudy::commands<deposit>;
   using queries = understudy::queries<balance>;
@@ -44,7 +42,9 @@ struct bank {
 
   std::map<std::string, std::int64_t> accounts;
   std::int64_t rounding = 0; ///< for example from a configuration file on each node
-  template <class Archive> void serialize(Archive& archive) { archive(accounts); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(accounts, understudy::not_stored(rounding));
+  }
 };
 
 } // namespace

@@ -34,12 +34,10 @@ struct shop : us::combined<shop, sessions, limits, jobs, leases> {
   struct order {
     using reply = st::job_id; ///< 0: the user has exceeded the rate
     std::string cookie;
-    template <class Archive> void serialize(Archive& archive) { archive(cookie); }
   };
   struct plan_report {
     using reply = st::job_id;
     st::fencing_token token;
-    template <class Archive> void serialize(Archive& archive) { archive(token); }
   };
   using commands = us::commands<order, plan_report>;
 

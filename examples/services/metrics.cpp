@@ -16,14 +16,12 @@ struct shop {
   struct sell {
     using reply = int;
     std::string sku;
-    template <class Archive> void serialize(Archive& archive) { archive(sku); }
   };
   using commands = understudy::commands<sell>;
 
   int apply(const sell&) { return ++sold; }
 
   int sold = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(sold); }
 };
 UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 

@@ -15,11 +15,9 @@ struct inventory {
     using reply = int;
     std::string article;
     int count = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(article, count); }
   };
   struct everything {
     using reply = stock_list;
-    template <class Archive> void serialize(Archive&) {}
   };
   using commands = understudy::commands<restock>;
   using queries = understudy::queries<everything>;
@@ -28,7 +26,6 @@ struct inventory {
   stock_list query(const everything&) const { return stock; }
 
   stock_list stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 

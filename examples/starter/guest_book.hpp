@@ -14,12 +14,10 @@ struct guest_book {
   struct sign {
     using reply = int; ///< the guest's visits, including this one
     std::string guest;
-    template <class Archive> void serialize(Archive& archive) { archive(guest); }
   };
   struct count {
     using reply = int;
     std::string guest;
-    template <class Archive> void serialize(Archive& archive) { archive(guest); }
   };
   using commands = understudy::commands<sign>;
   using queries = understudy::queries<count>;
@@ -31,5 +29,4 @@ struct guest_book {
 
   understudy::cow_map<std::string, int> visits;
   [[nodiscard]] guest_book freeze() const { return *this; } // snapshots need no pause
-  template <class Archive> void serialize(Archive& archive) { archive(visits); }
 };

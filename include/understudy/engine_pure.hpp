@@ -25,4 +25,5 @@
 #include <understudy/structures/compiled/mailboxes_engine.hpp>
 #include <understudy/structures/compiled/queue_engine.hpp>
 #include <understudy/wire/description_engine.hpp>
+#include <understudy/wire/layout_engine.hpp>
 #include <understudy/wire/versioned_engine.hpp>

@@ -7,8 +7,10 @@
 /// A compiler alone lists every requirement that the type does not meet. Here the first one fails a
 /// `static_assert`, in a function with the command or query in its name.
 
+#include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/state_answerer.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/machine_code.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/versioned.hpp>
 
@@ -142,6 +144,20 @@ constexpr bool explain_kind_queries([[maybe_unused]] queries<Qs...> all) {
                 "a type is both a message and a query of the kind");
   return !reads_time && explain_queries<K>(all);
 }
+
+template <class K>
+void list_kind([[maybe_unused]] wire::detail::layout_writer& to,
+               [[maybe_unused]] std::uint32_t version) {
+  if constexpr (explain_messages(typename K::messages{})) {
+    to.select({version});
+    list_requests(typename K::messages{}, to, version);
+    list_requests(typename queries_of<K>::type{}, to, version);
+    to.add(K{});
+  }
+}
+
+template <class K>
+inline constexpr kind_outline outline_of_kind{list_kind<K>, since_of<K>, version_of<K>};
 
 /// The `state_answerer` of the kind `K`. Exceptions of the kind's code propagate. Equal replies get
 /// equal bytes, because callers compare their tags.

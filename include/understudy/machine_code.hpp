@@ -13,6 +13,7 @@
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/wire/archive.hpp>
+#include <understudy/wire/layout_node.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -127,6 +128,25 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .outdated_in = outdated_in<M>};
 }
 
+template <class R> void list_request(wire::detail::layout_writer& to, std::uint32_t version) {
+  if (since_of<R> > version)
+    return to.skip();
+  to.open(&typeid(R));
+  to.add(R{});
+  if constexpr (requires { requires std::default_initializable<typename R::reply>; })
+    to.add(typename R::reply{});
+  to.close();
+}
+
+/// Lists the commands, queries or messages that exist in `version`, with their replies.
+template <template <class...> class List, class... Rs>
+void list_requests(List<Rs...>, wire::detail::layout_writer& to,
+                   [[maybe_unused]] std::uint32_t version) {
+  to.open();
+  (list_request<Rs>(to, version), ...);
+  to.close();
+}
+
 /// True if the engine has the code of `M`: see `UNDERSTUDY_COMPILED_MACHINE`.
 template <class M> inline constexpr bool is_compiled = false;
 
@@ -167,6 +187,7 @@ template <class M> struct machine_code {
   static void use_version(M& machine, std::uint32_t version);
   [[nodiscard]] static std::function<void(wire::output_archive&)>
   freeze(const M& machine, wire::field_versions versions);
+  static void list_types(const M& machine, wire::detail::layout_writer& to, std::uint32_t version);
   static void save(const M& machine, wire::output_archive& to, wire::field_versions versions);
   static void load(M& machine, wire::input_archive& from, wire::field_versions versions);
 };
@@ -269,6 +290,16 @@ machine_code<M>::freeze([[maybe_unused]] const M& machine,
   } else {
     return {};
   }
+}
+
+/// The requests of a structure have all the application's types that its state has.
+template <class M>
+void machine_code<M>::list_types([[maybe_unused]] const M& machine, wire::detail::layout_writer& to,
+                                 std::uint32_t version) {
+  list_requests(typename M::commands{}, to, version);
+  list_requests(typename queries_of<M>::type{}, to, version);
+  if constexpr (!holds_foreign_fields<M> && !combined_machine<M>)
+    to.add(machine);
 }
 
 template <class M>

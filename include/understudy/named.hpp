@@ -6,3 +6,4 @@
 
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/named_host.hpp>
+#include <understudy/named/short_form.hpp>

@@ -33,6 +33,10 @@
 
 namespace understudy {
 
+namespace detail {
+template <class... Kinds> using hosting = kind_hosting<(sizeof...(Kinds) > 0), Kinds...>;
+} // namespace detail
+
 /// A node that is ready. It is valid during the function that `run_service` calls with it.
 template <state_machine M> class service {
 public:
@@ -77,6 +81,13 @@ public:
     return *kept;
   }
 
+  /// Runs and keeps a host for kinds with member functions as handlers: see `structures::kind`.
+  /// It keeps the `shared` objects too. Needs named.hpp. Invalid options stop the service.
+  template <class... Kinds, class... Shared>
+  auto& host(const typename detail::hosting<Kinds...>::options& how = {}, Shared... shared) {
+    return keep(detail::hosting<Kinds...>::spawn(node(), how, keep(std::move(shared))...).value());
+  }
+
   /// Adds a route to the second port: see `admin_port::route`. The handler may refer to kept
   /// objects.
   void route(std::string method, std::string path, web::route_handler handler,
@@ -111,15 +122,17 @@ namespace detail {
 [[nodiscard]] UNDERSTUDY_SEAM int run_application(int argc, char** argv, service_options defaults,
                                                   const application& what);
 
-template <class M>
-[[nodiscard]] application application_of(const M& first, const service_starter<M>& start) {
+[[nodiscard]] UNDERSTUDY_SEAM expected<std::shared_ptr<service_thread>>
+start_application(caf::actor_system& system, service_options options, application what);
+
+template <class M> [[nodiscard]] application application_of(M first, service_starter<M> start) {
   const auto metrics = std::make_shared<kept_metrics>();
   application made{.metrics = metrics, .outline = outline_of<M>()};
-  made.machine = [&first] {
+  made.machine = [first = std::move(first)] {
     return hosted_machine{make_port(first), machine_handlers<M>, spawn_keeper<machine_keeper<M>>};
   };
   if (start)
-    made.start = [&start, metrics](application_run& run) {
+    made.start = [start = std::move(start), metrics](application_run& run) {
       service<M> here{run, *metrics};
       start(here);
     };
@@ -143,6 +156,58 @@ template <state_machine M>
 [[nodiscard]] int run_service(caf::actor_system_config& config, service_options options,
                               const service_starter<M>& start = {}, const M& first = {}) {
   return detail::run_application(config, std::move(options), detail::application_of(first, start));
+}
+
+/// The options of `run_actors`.
+struct actors_options {
+  std::vector<std::string> offers = {}; ///< as in `admin_options`, such as `cart/add`
+  service_options service = {};
+};
+
+/// `run_service` for a service that consists of named actors: see `service::host`. Its state
+/// machine is `mailboxes`, and its ports use `json_form::readable`.
+template <class... Kinds, class... Shared>
+[[nodiscard]] int run_actors(int argc, char** argv, actors_options options = {}, Shared... shared) {
+  using machine = typename detail::hosting<Kinds...>::machine;
+  auto& admin = options.service.admin;
+  admin.api = describe<machine, Kinds...>(json_form::readable);
+  admin.offers.insert(admin.offers.end(), options.offers.begin(), options.offers.end());
+  const auto start
+      = [&](service<machine>& here) { here.template host<Kinds...>({}, std::ref(shared)...); };
+  return run_service<machine>(argc, argv, start, std::move(options.service));
+}
+
+/// The result of `start_service`. Thread-safe. Its last copy stops the service and waits for that,
+/// so destroy it before the actor system.
+template <state_machine M> class running_service {
+public:
+  explicit running_service(std::shared_ptr<detail::service_thread> of) : thread_{std::move(of)} {}
+
+  /// The service starts another node if its directory turns out to be an old copy.
+  [[nodiscard]] understudy::node<M> node() const { return understudy::node<M>{thread_->body()}; }
+
+  /// Begins to drain and to stop, as SIGTERM does in `run_service`. Returns `ended()`.
+  std::shared_future<int> stop() const {
+    thread_->stop();
+    return ended();
+  }
+
+  /// Has the exit status of `run_service` once the service has stopped, for whatever reason.
+  [[nodiscard]] std::shared_future<int> ended() const { return thread_->ended(); }
+
+private:
+  std::shared_ptr<detail::service_thread> thread_;
+};
+
+/// `run_service` for a program with its own actor system and its own signals. Returns once the node
+/// has loaded its data. With `options.verify`, it fails with `stopped` if the backup is good.
+template <state_machine M>
+[[nodiscard]] expected<running_service<M>>
+start_service(caf::actor_system& system, service_options options, service_starter<M> start = {},
+              M first = {}) {
+  return detail::start_application(system, std::move(options),
+                                   detail::application_of(std::move(first), std::move(start)))
+      .map([](auto thread) { return running_service<M>{std::move(thread)}; });
 }
 
 } // namespace understudy

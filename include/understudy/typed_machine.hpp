@@ -68,6 +68,18 @@ public:
     code::measure(machine_, {to, {}});
   }
 
+  /// The layout is that of a combined machine which has adopted this one.
+  void list_types(wire::detail::layout_writer& to, std::uint32_t version) const override {
+    to.select({version});
+    to.open();
+    detail::list_requests(commands<>{}, to, version);
+    detail::list_requests(queries<>{}, to, version);
+    to.close();
+    to.open();
+    code::list_types(machine_, to, version);
+    to.close();
+  }
+
   void use_version(std::uint32_t version) override {
     versions_.used = version;
     code::use_version(machine_, version);

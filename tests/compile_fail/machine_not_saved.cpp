@@ -17,6 +17,7 @@ struct inventory {
 
   int apply(const restock& c) { return ++stock[c.sku]; }
 
+private:
   std::map<std::string, int> stock;
 };
 

@@ -7,12 +7,14 @@
 struct till {
   static constexpr std::string_view kind_name = "till";
   using messages = understudy::commands<>;
+  till() = default;
   int cents = 0;
 };
 
 struct cart {
   static constexpr std::string_view kind_name = "cart";
   struct add {
+    add() = default;
     int count = 0;
   };
   using messages = understudy::commands<add>;

@@ -7,6 +7,7 @@
 struct counter {
   struct bump {
     using reply = int;
+    bump() = default;
     int by = 0;
   };
   using commands = understudy::commands<bump>;

@@ -10,6 +10,7 @@
 struct inventory {
   struct restock {
     using reply = int;
+    restock() = default;
     std::string sku;
   };
   using commands = understudy::commands<restock>;

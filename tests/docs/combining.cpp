@@ -37,7 +37,6 @@ struct edit {
   std::string key;
   std::string value;
   understudy::structures::fencing_token token;
-  template <class Archive> void serialize(Archive& archive) { archive(key, value, token); }
 };
 
 struct service : understudy::combined<service, logins, settings, editors> {
@@ -65,7 +64,6 @@ struct inventory {
   int apply(const restock&) { return ++count; }
 
   int count = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(count); }
 };
 
 struct stock : understudy::adopted<inventory, 2> {}; // released up to version 2
@@ -83,9 +81,7 @@ understudy::bytes restock() {
 struct delivery {
   int attempts = 0;
   std::string topic;
-  template <class Archive> void serialize(Archive& archive) {
-    archive(attempts, understudy::added_in<3>(topic));
-  }
+  using added = understudy::added_fields<3, &delivery::topic>;
 };
 
 struct deliveries : understudy::as_member<1, understudy::structures::map<int, delivery>, 2> {};

@@ -17,12 +17,10 @@ struct inventory {
     using reply = int;
     std::string article;
     int count = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(article, count); }
   };
   struct in_stock {
     using reply = int;
     std::string article;
-    template <class Archive> void serialize(Archive& archive) { archive(article); }
   };
   using commands = understudy::commands<restock>;
   using queries = understudy::queries<in_stock>;
@@ -34,7 +32,6 @@ struct inventory {
   }
 
   std::map<std::string, int> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
 };
 UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 

@@ -20,12 +20,10 @@ struct invoice {
   struct pay {
     using reply = bool;
     int cents = 0;
-    template <class Archive> void serialize(Archive& archive) { archive(cents); }
   };
   using messages = understudy::commands<pay>;
   bool is_paid = false;
   std::string in_doubt;
-  template <class Archive> void serialize(Archive& archive) { archive(is_paid, in_doubt); }
 };
 
 struct charge {

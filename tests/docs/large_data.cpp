@@ -13,7 +13,6 @@ struct restock {
   using reply = int;
   std::string article = {};
   int count = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(article, count); }
 };
 
 struct inventory {
@@ -21,7 +20,6 @@ struct inventory {
   int apply(const restock& what) { return stock[what.article] += what.count; }
 
   understudy::cow_map<std::string, int> stock;
-  template <class Archive> void serialize(Archive& archive) { archive(stock); }
   inventory freeze() const { return *this; }
 };
 

@@ -21,12 +21,15 @@ struct cart {
   struct add {
     using reply = int;
     std::string article;
-    template <class Archive> void serialize(Archive& archive) { archive(article); }
   };
-  struct expire { // has no reply
-    template <class Archive> void serialize(Archive&) {}
-  };
+  struct expire {}; // has no reply
   using messages = understudy::commands<add, expire>;
+
+  int handle(const add& what, const structures::named<cart>& me) {
+    me.set_timer("idle", expire{}, 24h);
+    return ++items[what.article];
+  }
+  void handle(expire, const structures::named<cart>& me) { me.erase(); }
 
   struct count {
     using reply = std::size_t;
@@ -35,10 +38,13 @@ struct cart {
   [[nodiscard]] std::size_t query(count) const { return items.size(); }
 
   std::map<std::string, int> items;
-  template <class Archive> void serialize(Archive& archive) { archive(items); }
 };
 
 UNDERSTUDY_MESSAGES_OF(shop_messages, structures::mailboxes, cart)
+
+int main(int argc, char** argv) {
+  return understudy::run_actors<cart>(argc, argv, {.offers = {"cart/add", "cart/count"}});
+}
 
 caf::behavior serve(caf::event_based_actor*, const structures::named<cart>& me) {
   const auto on_add = [me](const cart::add& what) {
@@ -55,8 +61,7 @@ void visitor(caf::event_based_actor* self, const structures::named_client& names
 }
 
 void start(understudy::service<structures::mailboxes>& here) {
-  const auto carts = structures::kind<cart>(serve);
-  here.keep(structures::spawn_host(here.system(), here.node(), {carts}).value());
+  here.host<cart>();
   here.spawn(visitor, structures::named_client{here.system(), here.node()});
 }
 

@@ -60,7 +60,6 @@ struct K {
   using queries = understudy::queries<Query>;
 
   [[nodiscard]] long query(Query) const;
-  template <class Archive> void serialize(Archive&) {}
 };
 using Message = K::Message;
 using Query = K::Query;

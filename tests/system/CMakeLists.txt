@@ -73,6 +73,11 @@ target_link_libraries(bad_day_service PRIVATE understudy::compiled_service)
 understudy_test(processes.bad_day
   "${tests}/service/bad_day" $<TARGET_FILE:bad_day_service> ${nodectl})
 
+add_executable(print_layouts "${tests}/node/print_layouts.cpp")
+understudy_program(print_layouts understudy_public_code)
+understudy_test(processes.layout_compilers
+  "${tests}/node/layout_compilers" $<TARGET_FILE:print_layouts>)
+
 add_executable(few_threads "${tests}/named/few_threads.cpp")
 understudy_program(few_threads understudy_public_code)
 target_link_libraries(few_threads PRIVATE understudy_test_main)

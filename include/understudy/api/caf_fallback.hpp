@@ -12,6 +12,7 @@
 /// | --- | --- |
 /// | CAF can serialize it | unchanged |
 /// | understudy can encode it | travels in the encoding of replies (wire/versioned.hpp) |
+/// | a struct without `serialize` | the same, unless a list names that struct itself |
 /// | any other type in `UNDERSTUDY_MESSAGES` | serializing fails with an error |
 
 #include <understudy/wire/versioned.hpp>
@@ -58,20 +59,24 @@ concept is_listed = !requires {
 namespace understudy::detail {
 
 /// True if understudy can encode `T`. `wire::codable` alone ignores the content of a wrapper.
-template <class T> inline constexpr bool can_encode = wire::codable<T>;
-template <class... Ts> inline constexpr bool can_encode_all = (can_encode<Ts> && ...);
-template <> inline constexpr bool can_encode<void> = false;
-template <class T> inline constexpr bool can_encode<expected<T>> = can_encode<T>;
-template <class T> inline constexpr bool can_encode<std::optional<T>> = can_encode<T>;
-template <class T> inline constexpr bool can_encode<std::vector<T>> = can_encode<T>;
-template <class T, std::size_t N>
-inline constexpr bool can_encode<std::array<T, N>> = can_encode<T>;
-template <class K, class V> inline constexpr bool can_encode<std::map<K, V>> = can_encode_all<K, V>;
-template <class A, class B>
-inline constexpr bool can_encode<std::pair<A, B>> = can_encode_all<std::remove_const_t<A>, B>;
-template <class... Ts> inline constexpr bool can_encode<std::tuple<Ts...>> = can_encode_all<Ts...>;
-template <class... Ts>
-inline constexpr bool can_encode<std::variant<Ts...>> = can_encode_all<Ts...>;
+/// Structs without a `serialize` count only with `Plain`.
+template <bool Plain, class T>
+inline constexpr bool can_encode = wire::codable<T> && (Plain || !wire::detail::plain_struct<T>);
+template <bool P, class... Ts> inline constexpr bool can_encode_all = (can_encode<P, Ts> && ...);
+template <bool P> inline constexpr bool can_encode<P, void> = false;
+template <bool P, class T> inline constexpr bool can_encode<P, expected<T>> = can_encode<P, T>;
+template <bool P, class T> inline constexpr bool can_encode<P, std::optional<T>> = can_encode<P, T>;
+template <bool P, class T> inline constexpr bool can_encode<P, std::vector<T>> = can_encode<P, T>;
+template <bool P, class T, std::size_t N>
+inline constexpr bool can_encode<P, std::array<T, N>> = can_encode<P, T>;
+template <bool P, class K, class V>
+inline constexpr bool can_encode<P, std::map<K, V>> = can_encode_all<P, K, V>;
+template <bool P, class A, class B>
+inline constexpr bool can_encode<P, std::pair<A, B>> = can_encode_all<P, std::remove_const_t<A>, B>;
+template <bool P, class... Ts>
+inline constexpr bool can_encode<P, std::tuple<Ts...>> = can_encode_all<P, Ts...>;
+template <bool P, class... Ts>
+inline constexpr bool can_encode<P, std::variant<Ts...>> = can_encode_all<P, Ts...>;
 
 /// A container that CAF serializes item by item.
 template <class T>
@@ -85,14 +90,45 @@ concept caf_container
 template <class T>
 concept has_content = std::is_class_v<T> && !std::is_const_v<T> && !std::is_empty_v<T>;
 
+/// The program has told CAF nothing about `T`. Any other struct without a `serialize` may have
+/// fields that cannot be encoded, such as pointers.
 template <class T>
-concept travels_encoded = has_content<T> && !caf_container<T> && can_encode<T>;
+concept unknown_to_caf
+    = !understudy_messages::is_listed<T> && !caf::allowed_unsafe_message_type<T>::value
+      && !caf::detail::has_serialize<T>::value;
+
+template <class T>
+concept travels_encoded = has_content<T> && !caf_container<T>
+                          && (can_encode<false, T> || (can_encode<true, T> && unknown_to_caf<T>));
+
+/// Finds an application's `inspect`, but not the fallback.
+struct other_inspector {
+  using result_type = caf::error;
+  static constexpr bool reads_state = true;
+  static constexpr bool writes_state = false;
+  result_type operator()(auto&&...) const { return {}; }
+};
+
+template <class T> consteval auto item_in() {
+  if constexpr (!caf_container<T>)
+    return std::type_identity<T>{};
+  else if constexpr (requires { typename T::mapped_type; })
+    return item_in<typename T::mapped_type>();
+  else
+    return item_in<typename T::value_type>();
+}
+
+/// The items of the container `T` are structs with neither a `serialize` nor an `inspect`.
+template <class T, class Item = typename decltype(item_in<T>())::type>
+concept holds_bare_struct = wire::detail::plain_struct<Item> && unknown_to_caf<Item>
+                            && !requires(other_inspector& by, Item& one) { inspect(by, one); };
 
 template <class T>
 concept stays_in_process
     = (has_content<T> || std::is_pointer_v<T>)
       && understudy_messages::is_listed<T> && !travels_encoded<T>
-      && (!caf_container<T> || !caf::detail::is_serializable<typename T::value_type>::value);
+      && (!caf_container<T> || !caf::detail::is_serializable<typename T::value_type>::value
+          || holds_bare_struct<T>);
 
 /// Refers to a value that needs the fallback. Every other `inspect` is a better match than the
 /// conversion to this class.

@@ -70,6 +70,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
 
   [[nodiscard]] member_id id() const;
   [[nodiscard]] const machine_kind& kind() const;
+  [[nodiscard]] bool accepts_types() const;
   [[nodiscard]] contact address() const;
   [[nodiscard]] node_status status() const;
   [[nodiscard]] expected<node_status>

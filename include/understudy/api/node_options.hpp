@@ -107,6 +107,9 @@ struct node_options {
   bool listener = false;
   /// Internal: the profile whose times `set_timing` has written.
   understudy::timing times_of = timing::standard;
+  /// The node and its named actors run although their types differ from the recorded ones. Once all
+  /// members have this option and the same types, the cluster records those. See docs/evolving.md.
+  bool accept_types = false;
 };
 
 /// Selects a profile, and writes its times now. Each time that you write afterwards stays, even if

@@ -8,6 +8,7 @@
 /// one of them. This header has only the data. The rules are in `roster/`.
 
 #include <understudy/core/ids.hpp>
+#include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/settings.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/enum_text.hpp>
@@ -128,6 +129,10 @@ struct configuration {
   std::string leader_zone = {};                 ///< the leader should be in it; empty: in any
   std::vector<zone_failure> zone_failures = {}; ///< the zone that failed last is at the end
 
+  /// The types of the state machine, once all members have agreed on them. Needs `layouts_since`.
+  detail::recorded_layout layout = {};
+  std::vector<detail::layout_vote> layout_votes = {}; ///< for the next layout
+
   [[nodiscard]] bool joint() const { return !outgoing.empty(); }
 
   /// Returns true if any field names a zone. That needs protocol version `zones_since`.
@@ -145,6 +150,8 @@ struct configuration {
     archive(members, voters, outgoing, departed, forgotten);
     if (versions.has_zones)
       serialize_zones(archive, *this);
+    if (protocol_version >= layouts_since)
+      archive(layout, layout_votes);
   }
   template <class Archive> void load(Archive& archive) {
     archive(cluster);
@@ -157,6 +164,8 @@ struct configuration {
       serialize_zones(archive, *this);
     if (versions.has_zones != mentions_zones())
       throw std::range_error{"announces zones, but names none"};
+    if (protocol_version >= layouts_since)
+      archive(layout, layout_votes);
   }
 
   /// Clears all fields that name a zone.

@@ -7,6 +7,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/state_answerer.hpp>
 #include <understudy/core/time.hpp>
@@ -33,6 +34,7 @@ struct encoded_letter {
   bool wants_answer = false;
   interval timeout{0};
   std::string key = {}; ///< empty: the message has no idempotency key
+  const kind_outline* types = nullptr;
 };
 
 struct name_query {
@@ -62,6 +64,12 @@ using letter_port_opener = letter_port (*)(std::shared_ptr<const node_body>, std
 
 /// named/named_client.hpp specializes it.
 template <class M, bool HasKinds> inline constexpr letter_port_opener letter_port_for = nullptr;
+
+/// Runs kinds of named actors in a service. named/short_form.hpp specializes it for `true`.
+template <bool HasKinds, class... Kinds> struct kind_hosting {
+  static_assert(HasKinds, "name at least one kind");
+  static_assert(!HasKinds, "named actors need #include <understudy/named.hpp>");
+};
 
 } // namespace detail
 

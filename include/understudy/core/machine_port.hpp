@@ -28,6 +28,9 @@ class bytes_pool;
 namespace wire {
 class input_archive;
 class output_archive;
+namespace detail {
+class layout_writer;
+} // namespace detail
 } // namespace wire
 
 /// The log position of a command, and the time at which its leader received it. A state machine
@@ -118,6 +121,9 @@ public:
   [[nodiscard]] virtual bool needs_ticks() const { return false; }
   /// Appends the size and the limits of the state machine.
   virtual void measure(std::vector<resource_usage>&) const {}
+
+  /// Lists the types that a cluster stores in `version`. Call it on the initial state.
+  virtual void list_types(wire::detail::layout_writer&, std::uint32_t /*version*/) const {}
 
   virtual void use_version(std::uint32_t version) = 0;
 

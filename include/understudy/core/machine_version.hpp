@@ -25,10 +25,22 @@
 
 namespace understudy {
 
+namespace detail {
+
+/// `M` is a combined machine without a `machine_version` of its own.
+template <class M>
+concept has_version_of_table = requires { typename M::combined_tags; }
+                               && &M::machine_version == &M::combined::machine_version;
+
+} // namespace detail
+
 /// The newest state machine version that this build supports: `M::machine_version`, by default 1.
+/// The default of a combined machine is the last version in its table.
 template <class M>
 inline constexpr std::uint32_t version_of = [] {
-  if constexpr (requires { requires std::is_pointer_v<decltype(&M::machine_version)>; })
+  if constexpr (detail::has_version_of_table<M>)
+    return M::versions::newest > M::machine_version ? M::versions::newest : M::machine_version;
+  else if constexpr (requires { requires std::is_pointer_v<decltype(&M::machine_version)>; })
     return std::uint32_t{M::machine_version};
   else
     return std::uint32_t{1};

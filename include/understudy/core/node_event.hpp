@@ -50,6 +50,7 @@ struct node_event {
     snapshot_warning, ///< this node cannot take a snapshot, or its own snapshots near their limit
     current_state,    ///< nothing has changed: a new subscriber has asked for the node's state
     process_ended,    ///< the process of `who` refuses connections; it can be a false alarm
+    types_doubtful,   ///< a `serialize` omits a field, or a type differs from its recorded layout
   };
   kind what = kind::founded;
   member_id who = {};

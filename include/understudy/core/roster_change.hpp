@@ -81,13 +81,21 @@ struct amend_rules {
   void fields(auto visit) { visit(values); }
 };
 
-/// Records the versions that the build of a restarted member supports.
+/// Records the versions that the build of a restarted member supports, or the layout of its types.
 struct declare_versions {
+  /// As `protocol_version`: the member declares only its `layout`. Needs `layouts_since`.
+  static constexpr std::uint32_t of_layout = UINT32_MAX;
+
   member_id who = {};
   std::uint32_t protocol_version = 1;
   std::uint32_t machine_version = 1;
+  detail::recorded_layout layout = {};
 
-  void fields(auto visit) { visit(who, protocol_version, machine_version); }
+  void fields(auto visit) {
+    visit(who, protocol_version, machine_version);
+    if (protocol_version == of_layout)
+      visit(layout);
+  }
 };
 
 /// Enables the commands of a newer state machine version. This cannot be undone.

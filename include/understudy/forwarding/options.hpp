@@ -90,6 +90,7 @@ struct client_options {
   /// Set it to false if the client cannot reach the addresses in the roster.
   bool follow_members = true;
   call_options calls = {};
+  bool accept_types = false; ///< as in `node_options`, for the named actors of this client
 };
 
 namespace detail {

@@ -31,7 +31,8 @@ struct catalog_entry {
   bool for_operators = true;  ///< false: only the holder of a lease may send it
   /// Set for a message, because `mailboxes` accepts any bytes.
   expected<void> (*check)(const bytes& message) = nullptr;
-  understudy::detail::state_answerer answer = nullptr; ///< set for a query of a kind
+  understudy::detail::state_answerer answer = nullptr;     ///< set for a query of a kind
+  const understudy::detail::kind_outline* types = nullptr; ///< set for a message
 
   /// Returns true for a message or a query of a kind.
   [[nodiscard]] bool needs_actor() const { return is == sort::message || answer; }

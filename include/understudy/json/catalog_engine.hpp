@@ -78,7 +78,8 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::message,
                    .since = row.since,
-                   .check = row.check},
+                   .check = row.check,
+                   .types = row.types},
                   row.messages, service.shown);
       add_entries(one.requests,
                   {.name = one.name + '/',

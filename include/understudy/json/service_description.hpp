@@ -124,11 +124,13 @@ struct kind_row {
   expected<void> (*check)(const bytes& message) = nullptr;
   std::span<const request_row> queries = {};
   state_answerer answer = nullptr; ///< null: the kind has no queries
+  const kind_outline* types = nullptr;
 };
 
 template <class Kind> consteval kind_row kind_row_of() {
   kind_row row{Kind::kind_name, since_of<Kind>, describe_initial<Kind>,
                request_rows<typename Kind::messages>, check_message<Kind>};
+  row.types = &outline_of_kind<Kind>;
   if constexpr (queries_traits<Kind>::size > 0) {
     row.queries = request_rows<typename Kind::queries>;
     row.answer = open_state<Kind>;

@@ -57,6 +57,8 @@ struct order_text {
     return "transfer leadership to " + (t.to ? label_of(now, t.to) : "any voter");
   }
   std::string operator()(const declare_versions& v) const {
+    if (v.protocol_version == declare_versions::of_layout)
+      return "record the types of " + label_of(now, v.who);
     return "record that " + label_of(now, v.who) + " knows version "
            + std::to_string(v.machine_version) + " of the state machine";
   }

@@ -14,6 +14,7 @@
 #include <understudy/membership/administration/divergence_watch.hpp>
 #include <understudy/membership/administration/end_watch.hpp>
 #include <understudy/membership/administration/lag_watch.hpp>
+#include <understudy/membership/administration/layout_watch.hpp>
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/administration/settings_watch.hpp>
 #include <understudy/membership/administration/version_watch.hpp>
@@ -179,6 +180,9 @@ public:
   void on(member_id from, enter_reply& what, instant now, outbox& out) {
     if (!may_ask_seeds())
       return;
+    if (state_ == membership::entering && what.code == errc::none && what.roster.content)
+      if (const auto good = options_->types.check(what.roster.content->layout); !good)
+        return give_up(good.error(), out);
     const auto why = entering_.heard(from, what, now, out);
     if (!why || state_ == membership::entering)
       return give_up(why, out);
@@ -353,6 +357,7 @@ public:
         lead(s);
       silences_.pump(*options_, s);
       version_watch_.pump(s, requests_);
+      layouts_.pump(*options_, s, requests_);
       if (!leaver_.has_begun() && !leaver_.stop().is_announced())
         leader_zone_.pump(s, links_, options_->election_timeout,
                           leadership_ && leadership_->must_stay());
@@ -644,6 +649,7 @@ private:
   leaver leaver_;
   settings_watch settings_watch_;
   version_watch version_watch_;
+  detail::layout_watch layouts_ = {};
   leader_zone_keeper leader_zone_ = {};
   divergence_watch divergences_{options_->compares_digests};
   detail::end_watch ends_ = {};

@@ -9,6 +9,7 @@
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/enum_text.hpp>
 #include <understudy/membership/admission_policy.hpp>
+#include <understudy/wire/layout.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -88,6 +89,7 @@ struct monitor_options {
   /// Internal: false if `rules.min_voters` only follows from other options. The cluster's value may
   /// then differ without the event `settings_differ`.
   bool compares_min_voters = true;
+  wire::detail::build_types types = {}; ///< Internal: of the state machine; may be empty
 };
 
 /// Maximum number of seeds.

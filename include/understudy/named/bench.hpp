@@ -112,7 +112,7 @@ public:
   // -- names --------------------------------------------------------------------------------------
 
   /// Returns the reply. Advances the time until it arrives, by at most `bench_options::timeout`.
-  template <structures::actor_kind K, structures::message_of<K> Message>
+  template <structures::actor_kind K, class Message>
   [[nodiscard]] expected<structures::mail::reply_of<Message>>
   request(std::string_view name, const Message& what, structures::idempotency_key key = {}) {
     return structures::detail::read_answer<structures::mail::reply_of<Message>>(
@@ -120,7 +120,7 @@ public:
   }
 
   /// Succeeds if the message is accepted. It has no caller, and its handler may still be waiting.
-  template <structures::actor_kind K, structures::message_of<K> Message>
+  template <structures::actor_kind K, class Message>
   [[nodiscard]] expected<void> send(std::string_view name, const Message& what, interval delay = {},
                                     structures::idempotency_key key = {}) {
     return structures::detail::read_answer<void>(

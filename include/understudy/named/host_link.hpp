@@ -91,6 +91,7 @@ struct host_link {
   std::pair<const node_body*, understudy::detail::member_route> source;
   std::function<void(mail::timed_result)> report = {};
   std::function<void(handler_step)> report_step = {};
+  std::function<void(const std::string&)> warn = {};
   bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
   std::atomic<bool> is_discarded = false;
   handler_clock clock = {};

@@ -54,7 +54,8 @@ sender_for(caf::actor_system& system, const caller<mailboxes>& from);
 
 /// See `mail::sender::add`. `then` runs in the sender's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
-                                 interval timeout, result_taker<bytes> then, std::string key = {});
+                                 interval timeout, result_taker<bytes> then, std::string key,
+                                 const understudy::detail::kind_outline* types);
 
 /// See `name_reader::add`. `then` runs in the reader's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
@@ -73,6 +74,7 @@ struct encoded_message {
   expected<mail::letter> what = fail(errc::rejected, "the kind has no such message");
   expected<caf::message> (*decode)(const expected<bytes>&) = nullptr; ///< null: it has no reply
   std::optional<name_query> asked = {};                               ///< replaces `what`
+  const understudy::detail::kind_outline* types = nullptr;
 };
 
 using message_encoder = encoded_message (*)(caf::mailbox_element&, std::string_view name);
@@ -134,7 +136,7 @@ struct kind_interface<K, commands<Ms...>, queries<Qs...>> {
       = caf::typed_actor<handles<mail::reply_of<Ms>, Ms>..., handles<typename Qs::reply, Qs>...>;
 
   static encoded_message encode(caf::mailbox_element& message, std::string_view name) {
-    encoded_message result;
+    encoded_message result{.types = &understudy::detail::outline_of_kind<K>};
     (encode_as<Ms>(message, name, result), ...);
     (encode_as<Qs>(message, name, result), ...);
     return result;
@@ -186,35 +188,35 @@ public:
   }
 
   /// Returns the reply, once it is committed with the new state.
-  template <actor_kind K, message_of<K> M>
+  template <actor_kind K, class M>
   [[nodiscard]] std::future<expected<mail::reply_of<M>>>
   request(std::string_view name, const M& what, idempotency_key key = {}) const {
     return detail::as_future<mail::reply_of<M>>(
-        sending<mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
+        sending<K, mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
-  template <actor_kind K, message_of<K> M>
+  template <actor_kind K, class M>
   auto async_request(executor on, std::string_view name, const M& what,
                      idempotency_key key = {}) const {
     return detail::as_deferred<mail::reply_of<M>>(
         std::move(on),
-        sending<mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
+        sending<K, mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   /// Succeeds once the message is accepted. It enters its mailbox after `delay`, or now if that is
   /// negative. A later `request` with the same message and key fetches the reply.
-  template <actor_kind K, message_of<K> M>
+  template <actor_kind K, class M>
   [[nodiscard]] std::future<expected<void>>
   send(std::string_view name, const M& what, interval delay = {}, idempotency_key key = {}) const {
     return detail::as_future<void>(
-        sending<void>(detail::try_letter<K>(name, what, delay, key), false, key));
+        sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
-  template <actor_kind K, message_of<K> M>
+  template <actor_kind K, class M>
   auto async_send(executor on, std::string_view name, const M& what, interval delay = {},
                   idempotency_key key = {}) const {
     return detail::as_deferred<void>(
-        std::move(on), sending<void>(detail::try_letter<K>(name, what, delay, key), false, key));
+        std::move(on), sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
   /// Runs a query on the committed state. It starts no actor, and waits for no message.
@@ -265,7 +267,7 @@ public:
   }
 
 private:
-  template <class Reply>
+  template <class K, class Reply>
   [[nodiscard]] auto sending(expected<mail::letter> what, bool wants_answer,
                              idempotency_key key) const {
     return [by = sender_, what = std::move(what), wants_answer, limit = timeout_,
@@ -273,7 +275,8 @@ private:
       auto decode = [then = std::move(then)](const expected<bytes>& got) {
         then(detail::read_answer<Reply>(got));
       };
-      detail::send_letter(*by, what, wants_answer, limit, std::move(decode), own_key);
+      detail::send_letter(*by, what, wants_answer, limit, std::move(decode), own_key,
+                          &understudy::detail::outline_of_kind<K>);
     };
   }
 

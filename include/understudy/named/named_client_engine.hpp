@@ -150,13 +150,15 @@ UNDERSTUDY_SEAM void read_state(const caller<mailboxes>& from, const mail::addre
 }
 
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
-                                 interval timeout, result_taker<bytes> then, std::string key) {
+                                 interval timeout, result_taker<bytes> then, std::string key,
+                                 const understudy::detail::kind_outline* types) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   by.post<sender_actor>([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
+                         types = by.source.first->accepts_types() ? nullptr : types,
                          guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
-                  std::move(guarded), std::move(key));
+                  std::move(guarded), std::move(key), types);
   });
 }
 
@@ -207,7 +209,7 @@ public:
   enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* by) override {
     if (what->content().match_elements<caf::exit_msg>())
       return caf::event_based_actor::enqueue(std::move(what), by);
-    auto [letter, decode, asked] = encode_(*what, to_);
+    auto [letter, decode, asked, types] = encode_(*what, to_);
     if (asked) {
       ask_name(*by_, std::move(*asked), timeout_, {},
                [respond = responder{what->sender, what->mid, decode}](expected<name_reply> got) {
@@ -219,7 +221,7 @@ public:
       letter = fail(errc::rejected, letter->to + " would wait for itself: use named::send");
     const bool wants_answer = what->sender && (what->mid.is_request() || decode);
     send_letter(*by_, std::move(letter), wants_answer, timeout_,
-                responder{what->sender, what->mid, wants_answer ? decode : nullptr});
+                responder{what->sender, what->mid, wants_answer ? decode : nullptr}, {}, types);
     return static_cast<enqueue_result>(true);
   }
 
@@ -276,7 +278,7 @@ UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of
       then(got.map([&](const bytes& body) { return reply{body, by->index()}; }));
     };
     structures::detail::send_letter(*by, std::move(what), one.wants_answer, one.timeout,
-                                    std::move(with_index), std::move(one.key));
+                                    std::move(with_index), std::move(one.key), one.types);
   };
   const auto ask
       = [by](name_query one, const std::stop_token& stop, result_taker<name_reply> then) {

@@ -76,6 +76,7 @@ struct hosted_kind {
   kind_options options = {};
   std::shared_ptr<const detail::serving_actor::starter> start = nullptr;
   std::vector<const std::type_info*> messages = {}; ///< for the log
+  const understudy::detail::kind_outline* types = nullptr;
 };
 
 /// Describes a kind for `spawn_host`. Each new actor calls `serve(self, me)` in its own thread,
@@ -87,9 +88,12 @@ template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
     self.adopt(state);
     return serve(static_cast<caf::event_based_actor*>(&self), named<K>{state});
   };
-  return {std::string{K::kind_name}, version_of<K>, std::move(options),
+  return {std::string{K::kind_name},
+          version_of<K>,
+          std::move(options),
           std::make_shared<const detail::serving_actor::starter>(std::move(start)),
-          detail::types_in(typename K::messages{})};
+          detail::types_in(typename K::messages{}),
+          &understudy::detail::outline_of_kind<K>};
 }
 
 /// One process's part in the named actors. It stops like a `singleton`: with `stop`, with its last

@@ -173,6 +173,7 @@ private:
     link->report_step = [this, tell, to = what.name, number = what.number](handler_step made) {
       tell([=, this] { host_->on_step(to, number, made, clock().now()); });
     };
+    link->warn = [this, tell](const std::string& text) { tell([=, this] { warn(text); }); };
     const auto& kind = kind_of(what.name);
     const auto actor
         = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
@@ -252,9 +253,7 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options,
   for (const auto& one : kinds) {
     if (terms.kinds.contains(one.name))
       return fail(errc::invalid_option, "two kinds have the name " + one.name);
-    if (const auto& first = kinds.front(); one.version != first.version)
-      return fail(errc::invalid_option, "the kinds " + first.name + " and " + one.name
-                                            + " must have the same machine_version");
+    terms.version = std::max(terms.version, one.version);
     if (const auto bad = check(one.options))
       return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
     terms.kinds[one.name] = {one.options.attempts, one.options.pauses, one.options.retries_errors};
@@ -262,6 +261,19 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options,
       terms.always_on.push_back(one.name + "/" + name);
   }
   return terms;
+}
+
+/// Returns the types of the kinds, and warns of the fields that they leave out.
+[[nodiscard]] inline std::vector<kind_types> types_of(const std::vector<hosted_kind>& kinds,
+                                                      std::uint32_t version, bool overrides,
+                                                      const log_sink& warn) {
+  std::vector<kind_types> all;
+  for (const auto& one : kinds)
+    if (one.types)
+      all.push_back({one.name, {one.types->list, overrides}, one.types->since, version});
+  for (const auto& one : all)
+    std::ranges::for_each(one.types.omitted_fields(), std::cref(warn));
+  return all;
 }
 
 /// Returns the function that takes the warnings of a host, from any thread.
@@ -298,15 +310,33 @@ inline void look_for_progress(const mail_source& at,
            });
 }
 
+/// Calls `join` unless the host would misread the data of a kind.
+inline void check_types(const std::shared_ptr<const host_plan>& plan, interval deadline,
+                        const lease_link& own, const std::function<void()>& join) {
+  own.call<mailboxes>(mail::read_layouts{}, deadline,
+                      [=](const expected<answered<mail::read_layouts::reply>>& got) {
+                        if (!got && !lacks_layouts(got.error().code)) {
+                          plan->admission->on_join(got.error());
+                          return own.take_result(tl::unexpected{got.error()});
+                        }
+                        for (const auto& one : plan->terms.types)
+                          if (const auto good = got ? one.check(got->value.recorded) : ""; !good) {
+                            plan->admission->on_join({errc::rejected, good.error().detail});
+                            return own.take_result(fail(errc::rejected, good.error().detail));
+                          }
+                        join();
+                      });
+}
+
 /// Implements `lease_order::send` for a host.
-inline void send_host_call(const mail_source& at, std::uint32_t version,
-                           const std::shared_ptr<host_admission>& admission, const lease_call& call,
+inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const lease_call& call,
                            const lease_link& own) {
+  const auto& admission = plan->admission;
   const bool joins = call.what == lease_call::kind::ask;
   if (joins && admission->is_unfit)
     return own.refuse_call({errc::rejected, "this process cannot run actors"});
   if (joins && admission->has_stalled) {
-    look_for_progress(at, admission, call.deadline);
+    look_for_progress(plan->source, admission, call.deadline);
     return own.refuse_call({errc::rejected, "the node applies no entries"});
   }
   const auto take = [=](const expected<answered<fencing_token>>& got) {
@@ -316,16 +346,19 @@ inline void send_host_call(const mail_source& at, std::uint32_t version,
         got.map([](const auto& one) { return lease_reply{one.value, false, one.receipt.index}; }));
   };
   const auto send = [=] {
-    mail::submit_lease_call(
-        call, version, [&](const auto& what) { own.call<mailboxes>(what, call.deadline, take); });
+    mail::submit_lease_call(call, plan->terms.version, [&](const auto& what) {
+      own.call<mailboxes>(what, call.deadline, take);
+    });
   };
-  if (!joins || !admission->has_clogged_pool())
+  if (!joins)
     return send();
+  if (!admission->has_clogged_pool())
+    return check_types(plan, call.deadline, own, send);
   // A passing error makes the host ask again within a second.
   own.call<mailboxes>(mail::get_usage{}, call.deadline,
                       [=](const expected<answered<mail::usage>>& got) {
                         if (got && got->value.hosts == 0)
-                          return send();
+                          return check_types(plan, call.deadline, own, send);
                         own.take_result(fail(errc::busy, "abandoned handlers fill a pool"));
                       });
 }
@@ -346,6 +379,7 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   terms->origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
   terms->threads = std::max<std::size_t>(terms->threads, std::thread::hardware_concurrency());
   const auto warn = host_log(options.log, from.body());
+  terms->types = types_of(kinds, terms->version, from.body().accepts_types(), warn);
   const auto plan
       = std::make_shared<const host_plan>(host_plan{{from.body().shared_from_this(), from.route()},
                                                     serve_kinds(system, kinds, true, warn),
@@ -356,10 +390,8 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
     plan->admission->pools.push_back(one.pool);
   guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{
       plan->admission, &plan->admission->obstacle});
-  singleton_lock lock{
-      handler_for(system, lease_source{from}), options.lease,
-      std::bind_front(send_host_call, plan->source, kinds.front().version, plan->admission),
-      host_lapse_limit, plan->lapses};
+  singleton_lock lock{handler_for(system, lease_source{from}), options.lease,
+                      std::bind_front(send_host_call, plan), host_lapse_limit, plan->lapses};
   const auto spawn = [&system, plan](singleton_lease lease) {
     return understudy::detail::spawn_in_thread<host_actor>(system, plan, std::move(lease));
   };

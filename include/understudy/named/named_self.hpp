@@ -190,7 +190,9 @@ template <class Handler> [[nodiscard]] detail::blocking_handler<Handler> blockin
 /// A message is open until its handler returns a reply or fulfills its promise. The state, the
 /// reply, the timers and all calls of `send`, `submit` and `erase` then commit together. An error
 /// discards them. A negative delay counts as 0.
-template <actor_kind K> class named {
+///
+/// `K` is an `actor_kind`, but may still be incomplete where it declares its handlers.
+template <class K> class named {
 public:
   /// Made by the host.
   explicit named(std::shared_ptr<detail::typed_state<K>> own) : own_{std::move(own)} {}
@@ -208,11 +210,14 @@ public:
   }
 
   /// Change the state only while a message is open. Any other change shares the next message's
-  /// fate.
-  [[nodiscard]] K& state() const { return own_->value; }
+  /// fate, and the host warns of it.
+  [[nodiscard]] K& state() const {
+    own_->note_access();
+    return own_->value;
+  }
 
   /// Sends a message after `delay`, also to this name. Without an open message, it ends the actor.
-  template <actor_kind To = K, message_of<To> M>
+  template <actor_kind To = K, class M>
   void send(std::string_view to, const M& what, interval delay = {}) const {
     if (auto* effects = own_->effects_of("send"))
       effects->letters.push_back(letter_to<To>(to, what, std::max(delay, interval{0})));
@@ -229,8 +234,7 @@ public:
 
   /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key
   /// has 1 to 256 bytes.
-  template <message_of<K> M>
-  void set_timer(std::string_view key, const M& what, interval delay) const {
+  template <class M> void set_timer(std::string_view key, const M& what, interval delay) const {
     own_->change_timer("set_timer", {std::string{key}, letter_to<K>(name(), what).body,
                                      std::max(delay, interval{0})});
   }

@@ -70,6 +70,7 @@ public:
   }
 
   void begin(const mail::timed_work& what) {
+    report_stray_change();
     link->clock.enter(self->clock().now());
     current = {what.id, what.salt, what.age, what.failures + what.deferrals + 1, what.is_suspect};
     effects = mail::timed_result{{what.of}};
@@ -82,6 +83,14 @@ public:
       self->quit(
           as_caf_error({errc::rejected, "it has called " + function + " without a message"}));
     return effects ? &*effects : nullptr;
+  }
+
+  /// Outside of a message, it remembers the state, and looks for a change after the running task.
+  void note_access() {
+    if (effects || before_access_ || !has_behavior)
+      return;
+    before_access_ = save().data;
+    post_from_outside(forget_type(self->ctrl()), actor_task{[this] { report_stray_change(); }});
   }
 
   /// Replaces the earlier changes of that timer.
@@ -168,6 +177,14 @@ private:
   [[nodiscard]] virtual mail::payload save() const = 0;
   virtual void deliver(const bytes& message) = 0;
 
+  void report_stray_change() {
+    if (const auto before = std::exchange(before_access_, std::nullopt);
+        before && *before != save().data)
+      link->warn(link->name
+                 + " has changed its state without a message, so the change can get "
+                   "lost: keep the message open with a promise, or use a blocking handler");
+  }
+
   void report(mail::timed_result what) {
     effects.reset();
     current = {};
@@ -175,6 +192,7 @@ private:
   }
 
   mail::payload stored_;
+  std::optional<bytes> before_access_;
 };
 
 template <actor_kind K> class typed_state final : public serving_state {
@@ -281,8 +299,10 @@ public:
 #endif
 
   void on_exit() override {
-    if (state_)
-      state_->blocked.reset(); // its handler has a copy of `me`
+    if (state_) {
+      state_->blocked.reset();      // its handler has a copy of `me`
+      state_->has_behavior = false; // such a copy can outlive this actor
+    }
     state_ = nullptr;
     start_ = nullptr;
   }

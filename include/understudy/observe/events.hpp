@@ -68,6 +68,8 @@ namespace understudy {
     return "current_state";
   case process_ended:
     return "process_ended";
+  case types_doubtful:
+    return "types_doubtful";
   }
   return "unlisted";
 }
@@ -84,7 +86,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_event& e)
   using enum node_event::kind;
   return what == settings_differ || what == machine_failed || what == enter_failed
          || what == node_stopped || what == protocol_violation || what == evicted
-         || what == storage_full || what == diverged || what == snapshot_warning;
+         || what == storage_full || what == diverged || what == snapshot_warning
+         || what == types_doubtful;
 }
 
 /// Returns the beginning of a node's log lines.

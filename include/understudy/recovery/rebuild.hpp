@@ -20,7 +20,8 @@ namespace understudy {
 /// That snapshot is in memory meanwhile.
 [[nodiscard]] inline expected<void> rebuild(const remains& data, const std::string& path,
                                             replica& into, const std::string& state_name = "state",
-                                            const load_hook& on_loading = {}) {
+                                            const load_hook& on_loading = {},
+                                            bool accept_types = false) {
   if (!data.members().content)
     return fail(errc::invalid_option,
                 path + ": has no data, because its node had not entered a cluster");
@@ -28,7 +29,8 @@ namespace understudy {
     return good;
   const member founder{
       .id = {1}, .protocol_version = protocol_newest, .machine_version = into.knows()};
-  auto done = detail::try_to_refound(data, founder, {1}, into.first_machine(), {on_loading})
+  auto done = detail::try_to_refound(data, founder, {1}, into.first_machine(),
+                                     {on_loading, {}, accept_types})
                   .and_then([&](recovered_state first) {
                     return replay({.kept = std::move(first)}, into);
                   });

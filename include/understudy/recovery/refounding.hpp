@@ -33,6 +33,7 @@
 #include <understudy/storage/image_stream.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/memory_draft.hpp>
+#include <understudy/wire/layout.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -52,6 +53,7 @@ struct refounding_hooks {
   /// Opens the store that receives the image. `refound` calls it once only the store can still
   /// fail. Without the function or without drafts, the image stays in memory.
   std::function<expected<draft_maker>()> open_store = {};
+  bool accept_types = false; ///< as in `node_options`
 };
 
 namespace detail {
@@ -129,7 +131,8 @@ namespace detail {
 /// for a state that is too deep for the old version.
 ///
 /// Fails with `machine_stopped` if the state machine cannot apply the log. Fails with
-/// `version_unsupported` if the founder lacks a version that the cluster used.
+/// `version_unsupported` if the founder lacks a version that the cluster used, or would
+/// misread its types.
 /// Fails with `invalid_option` if `from` does not name a cluster, or if `now` is too early.
 /// Passes on the errors of the files of `from` and of the store.
 [[nodiscard]] inline expected<recovered_state>
@@ -144,6 +147,8 @@ refound(const remains& from, member founder, cluster_id cluster,
   if (auto good = detail::knows_enough(*old, founder.id, machine->kind().version); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (auto good = detail::knows_protocol(*old, founder); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  if (auto good = wire::detail::types_of(*machine, hooks.accept_types).check(old->layout); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (begin_of_history({}, now) == begin_of_history({}, {}))
     return fail(errc::invalid_option,
@@ -181,7 +186,8 @@ refound(const remains& from, member founder, cluster_id cluster,
                         .voters = {founder.id},
                         .machine_version = old->machine_version,
                         .protocol_version = detail::protocol_for(state, *old, founder),
-                        .leader_zone = old->leader_zone};
+                        .leader_zone = old->leader_zone,
+                        .layout = old->layout};
   fit_to_protocol(content);
   const auto first = std::make_shared<const configuration>(std::move(content));
   add(configuration_ptr{first});

@@ -12,6 +12,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/roster/layout_votes.hpp>
 #include <understudy/roster/settings.hpp>
 #include <understudy/roster/zone_failures.hpp>
 
@@ -66,11 +67,13 @@ inline constexpr std::size_t zone_name_limit = 63;
   return {};
 }
 
-/// Removes the zones from a configuration whose protocol version lacks them. The members declare
-/// their zones once the cluster uses a newer version.
+/// Removes the zones and the layout from a configuration whose protocol version lacks them. The
+/// members declare both once the cluster uses a newer version.
 inline void fit_to_protocol(configuration& in) {
   if (in.protocol_version < zones_since)
     in.drop_zones();
+  if (in.protocol_version < layouts_since)
+    in.layout = {};
 }
 
 /// Returns true if `in` records that `id` has left the roster.
@@ -333,6 +336,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   auto who = subject(next, what.who);
   if (!who)
     return tl::unexpected{who.error()};
+  if (what.protocol_version == declare_versions::of_layout)
+    return with_layout_vote(std::move(next), what.who, what.layout);
   if (auto good = knows_enough(next, what.who, what.machine_version); !good)
     return tl::unexpected{good.error()};
   (*who)->protocol_version = what.protocol_version;

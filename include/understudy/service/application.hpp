@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <span>
@@ -107,6 +108,16 @@ struct application {
   std::function<void(application_run&)> start = {};
   std::shared_ptr<kept_metrics> metrics = nullptr;
   service_description outline = {};
+};
+
+/// A service in a thread of its own. `running_service` documents the functions.
+class service_thread {
+public:
+  virtual ~service_thread() = default;
+
+  [[nodiscard]] virtual std::shared_ptr<const node_body> body() const = 0;
+  virtual void stop() = 0;
+  [[nodiscard]] virtual std::shared_future<int> ended() const = 0;
 };
 
 } // namespace understudy::detail

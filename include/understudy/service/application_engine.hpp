@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Implements `run_service`: reads the command line, and verifies a backup or runs the process.
+/// Implements `run_service` and `start_service`. Reads the command line, and verifies a backup or
+/// runs the process.
 
 #include <understudy/admin/exit_code.hpp>
 #include <understudy/core/seam.hpp>
@@ -15,7 +16,10 @@
 
 #include <sys/resource.h>
 
+#include <future>
 #include <iostream>
+#include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 
@@ -26,29 +30,26 @@ namespace understudy::detail {
   return static_cast<int>(status);
 }
 
-[[nodiscard]] inline int verify_backup(const std::string& path, const application& what) {
-  const auto data = open_remains(path);
+[[nodiscard]] inline expected<void> verify_backup(const service_options& o,
+                                                  const application& what) {
+  const auto data = open_remains(o.verify);
   expected<void> done;
   deep_stack::run([&] {
     replica state{what.machine().machine};
-    done = data.and_then([&](const remains& all) { return rebuild(all, path, state); });
+    done = data.and_then([&](const remains& all) {
+      return rebuild(all, o.verify, state, "state", {}, o.node.accept_types);
+    });
   });
-  if (!done)
-    return end_with(web::exit_code::undone, done.error().detail);
-  std::cout << path << " is intact, and rebuilds the state up to entry " << data->last().index.value
-            << '\n';
-  return 0;
+  if (done)
+    std::cout << o.verify << " is intact, and rebuilds the state up to entry "
+              << data->last().index.value << '\n';
+  return done;
 }
 
-[[nodiscard]] UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config,
-                                                  service_options options,
-                                                  const application& what) {
-  if (!options.verify.empty())
-    return verify_backup(options.verify, what);
+/// Adds the description and the metrics of the application to the options.
+[[nodiscard]] inline expected<void> complete(service_options& options, const application& what) {
   if (!options.admin.api.machine)
     options.admin.api = what.outline;
-  if (const auto good = web::detail::check_description(options.admin.api, what.outline); !good)
-    return end_with(web::exit_code::bad_options, good.error().detail);
   for (const auto& line : wire::detail::unsupported_types())
     web::event_log{options.log_level}.warn("unsupported_type", line);
   options.admin.metrics = [own = options.admin.metrics, kept = what.metrics] {
@@ -56,13 +57,87 @@ namespace understudy::detail {
     kept->append_to(all);
     return all;
   };
-  // The default of 1,024 open files is for programs that use select(2).
+  return web::detail::check_description(options.admin.api, what.outline);
+}
+
+/// Returns the previous limit. The default of 1,024 open files is for programs that use select(2).
+inline ::rlimit raise_file_limit() {
   ::rlimit before{};
   ::getrlimit(RLIMIT_NOFILE, &before);
   const ::rlimit raised{before.rlim_max, before.rlim_max};
   ::setrlimit(RLIMIT_NOFILE, &raised);
-  const auto status = web::service_process{std::move(options), what}.run(config);
-  ::setrlimit(RLIMIT_NOFILE, &before);
+  return before;
+}
+
+class process_thread final : public service_thread {
+public:
+  process_thread(service_options options, application what)
+      : application_{std::move(what)}, process_{std::move(options), application_, false} {}
+
+  ~process_thread() override {
+    process_.stop();
+    if (end_.valid())
+      end_.wait();
+  }
+
+  /// Returns once the node has loaded its data.
+  [[nodiscard]] expected<void> start(caf::actor_system& system) try {
+    auto first = first_.get_future();
+    process_.on_start = [this, is_first = true](const expected<web::any_node>& next) mutable {
+      if (const std::lock_guard lock{mutex_}; next)
+        body_ = next->body().shared_from_this();
+      if (std::exchange(is_first, false))
+        first_.set_value(next.map([](const auto&) {}));
+    };
+    end_ = std::async(std::launch::async, [this, &system]() noexcept {
+      return static_cast<int>(process_.run(system, [](web::exit_code) {}));
+    });
+    return first.get();
+  } catch (const std::system_error& e) {
+    return fail(errc::overloaded,
+                std::string{"cannot start the thread of the service: "} + e.what());
+  }
+
+  std::shared_ptr<const node_body> body() const override {
+    const std::lock_guard lock{mutex_};
+    return body_;
+  }
+  void stop() override { process_.stop(); }
+  std::shared_future<int> ended() const override { return end_; }
+
+private:
+  const application application_;
+  web::service_process process_;
+  mutable std::mutex mutex_;
+  std::shared_ptr<const node_body> body_;
+  std::promise<expected<void>> first_;
+  std::shared_future<int> end_;
+};
+
+[[nodiscard]] UNDERSTUDY_SEAM expected<std::shared_ptr<service_thread>>
+start_application(caf::actor_system& system, service_options options, application what) {
+  const auto good = options.verify.empty() ? complete(options, what) : verify_backup(options, what);
+  if (!good)
+    return tl::unexpected{good.error()};
+  if (!options.verify.empty())
+    return fail(errc::stopped, "the backup is verified, and no node was started");
+  raise_file_limit();
+  const auto made = std::make_shared<process_thread>(std::move(options), std::move(what));
+  return made->start(system).map([&] { return std::shared_ptr<service_thread>{made}; });
+}
+
+[[nodiscard]] UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config,
+                                                  service_options options,
+                                                  const application& what) {
+  if (!options.verify.empty()) {
+    const auto good = verify_backup(options, what);
+    return good ? 0 : end_with(web::exit_code::undone, good.error().detail);
+  }
+  if (const auto good = complete(options, what); !good)
+    return end_with(web::exit_code::bad_options, good.error().detail);
+  const auto files = raise_file_limit();
+  const auto status = web::service_process{std::move(options), what, true}.run(config);
+  ::setrlimit(RLIMIT_NOFILE, &files);
   return static_cast<int>(status);
 }
 

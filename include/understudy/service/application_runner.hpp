@@ -122,9 +122,9 @@ private:
     const auto actors = std::exchange(run_.actors, {});
     const auto running = std::make_shared<std::atomic<std::size_t>>(actors.size());
     for (const auto& one : actors) {
-      one->attach_functor([this, running] {
+      one->attach_functor([running, notify = main_.wake.notifier()] {
         --*running;
-        main_.wake.notify();
+        notify();
       });
       caf::anon_send_exit(one, caf::exit_reason::user_shutdown);
     }

@@ -177,7 +177,7 @@ private:
                        got->index));
     };
     port_of(entry).send({std::move(address), made.data, std::max(made.version, entry.since), delay,
-                         waits, limit, key.value_or("")},
+                         waits, limit, key.value_or(""), entry.types},
                         in_loop<understudy::reply>(std::move(then)));
   }
 

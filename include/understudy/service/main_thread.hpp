@@ -24,7 +24,7 @@ public:
   /// Maximum time for a last step, after which the process ends at once.
   static constexpr interval end_limit = std::chrono::seconds{10};
 
-  explicit main_thread(level least) : log{least} {}
+  main_thread(level least, bool takes_signals) : wake{takes_signals}, log{least} {}
 
   /// Returns a function for any thread, which sets a flag and wakes the main thread.
   [[nodiscard]] std::function<void()> raiser_of(std::atomic<bool>& flag) {

@@ -19,6 +19,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <future>
 #include <memory>
 #include <optional>
@@ -33,8 +34,9 @@ namespace understudy::web {
 /// The ports stay open if the node restarts as a new member.
 class service_process {
 public:
-  service_process(service_options options, const understudy::detail::application& what)
-      : options_{std::move(options)}, application_{what} {
+  service_process(service_options options, const understudy::detail::application& what,
+                  bool takes_signals)
+      : options_{std::move(options)}, application_{what}, main_{options_.log_level, takes_signals} {
     options_.node.rejoin = options_.rejoin;
     options_.node.monitor.at_stop = stop_at_signal();
     options_.admin.is_ready = [this, also = options_.admin.is_ready] {
@@ -47,7 +49,25 @@ public:
       options_.drain = {};
   }
 
+  /// Receives each node once it has loaded its data, and the reason why the service cannot start.
+  std::function<void(const expected<any_node>&)> on_start = [](const auto&) {};
+
+  /// Acts as SIGTERM does. Safe from any thread.
+  void stop() { main_.raiser_of(main_.must_stop)(); }
+
+  /// Runs the service in an actor system of its own.
   exit_code run(caf::actor_system_config& config) {
+    caf::actor_system system{config};
+    return run(system, [&](exit_code end) {
+      // The destructor of the actor system would wait without a limit, and without signals.
+      main_.finish_or_exit([&] { system.await_all_actors_done(); },
+                           "actors of the application still run; start them with service::spawn",
+                           end);
+    });
+  }
+
+  /// Calls `last_step` after the node and the ports have ended.
+  exit_code run(caf::actor_system& system, const std::function<void(exit_code)>& last_step) {
     if (const auto good = admin_port::check(options_.admin); !good)
       return refuse(exit_code::bad_options, "can_not_start", good.error());
     auto opened = admin_port::open(options_.admin);
@@ -55,7 +75,6 @@ public:
       return refuse(exit_code::cannot_start, "can_not_start", opened.error());
     port_.emplace(std::move(*opened));
     const auto renewal = follow_certificates(); // after a failure, the node tries it too
-    caf::actor_system system{config};
     auto end = live(system);
     while (!end) { // the node restarts as a new member
       first_life_ = false;
@@ -66,10 +85,7 @@ public:
     }
     port_.reset();
     main_.has_failed = *end != exit_code::left;
-    // The destructor of the actor system would wait without a limit, and without signals.
-    main_.finish_or_exit([&] { system.await_all_actors_done(); },
-                         "actors of the application still run; start them with service::spawn",
-                         *end);
+    last_step(*end);
     main_.log.line(level::info, "stopped",
                    {{"exit_status", std::to_string(static_cast<int>(*end))}});
     return *end;
@@ -92,6 +108,7 @@ private:
 
   exit_code refuse(exit_code status, std::string_view event, const failure& why) {
     log_failure(main_.log, event, why);
+    on_start(tl::unexpected{why});
     return status;
   }
 
@@ -120,6 +137,7 @@ private:
                     {"data", or_none(options_.node.directory)}});
     main_.manager.tell("READY=1");
     main_.watched = &node;
+    on_start(node);
 
     const auto end = go_on_until_told(node);
     runner_.stop();
@@ -403,7 +421,7 @@ private:
 
   service_options options_;
   const understudy::detail::application& application_;
-  main_thread main_{options_.log_level};
+  main_thread main_;
   application_runner runner_{main_, options_.stop_limit};
   load_state loading_;
   std::shared_ptr<node_fate> fate_; ///< of the node that runs

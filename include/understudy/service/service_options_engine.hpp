@@ -83,6 +83,8 @@ public:
       o_.node.monitor.leave_limit = o_.leave_limit;
     o_.log_level = web::level_named(level_).value_or(o_.log_level);
     check_beginning();
+    if (o_.node.expect > 0 && !o_.restore.empty()) // an own main must not found an empty cluster
+      o_.node.restore = o_.restore;
     check_values();
     for (const auto& one :
          checks_ports ? web::complaints_about_ports(o_.admin, "--", "http") : texts{})

@@ -14,6 +14,8 @@
 #include <chrono>
 #include <csignal>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <mutex>
 #include <utility>
 
@@ -29,7 +31,9 @@ class wake_up {
 public:
   using moment = std::chrono::steady_clock::time_point;
 
-  wake_up() {
+  explicit wake_up(bool takes_signals = true) : takes_signals_{takes_signals} {
+    if (!takes_signals_)
+      return;
     const std::lock_guard lock{mutex_};
     struct sigaction ours{};
     ours.sa_handler = handle;
@@ -45,6 +49,8 @@ public:
     ::pthread_sigmask(SIG_UNBLOCK, &ours.sa_mask, &mask_);
   }
   ~wake_up() {
+    if (!takes_signals_)
+      return;
     const std::lock_guard lock{mutex_};
     ::pthread_sigmask(SIG_SETMASK, &mask_, nullptr);
     if (--users_ == 0)
@@ -53,9 +59,14 @@ public:
   }
 
   /// Ends the current wait, or the next wait if no thread waits. Safe from any thread.
-  void notify() {
-    has_news_ = true;
-    ring();
+  void notify() { notifier()(); }
+
+  /// Returns a function for `notify`, which may outlive this object.
+  [[nodiscard]] std::function<void()> notifier() const {
+    return [flag = has_news_] {
+      *flag = true;
+      ring();
+    };
   }
 
   /// Waits for a signal or a notification, at most until `until`. Signals take precedence.
@@ -63,9 +74,10 @@ public:
     while (true) {
       const std::uint32_t rung = bell_;
       for (const int number : {SIGHUP, SIGINT, SIGTERM})
-        if (const unsigned count = counts_[number]; std::exchange(seen_[number], count) != count)
+        if (const unsigned count = counts_[number];
+            takes_signals_ && std::exchange(seen_[number], count) != count)
           return number == SIGHUP ? woken_by::reload : woken_by::signal;
-      if (has_news_.exchange(false))
+      if (has_news_->exchange(false))
         return woken_by::news;
       const auto left = std::chrono::nanoseconds{until - moment::clock::now()}.count();
       if (left <= 0)
@@ -99,9 +111,10 @@ private:
   static inline std::atomic<::pid_t> process_;
   static inline std::atomic<std::uint32_t> bell_;
   static inline std::atomic<unsigned> counts_[NSIG];
+  bool takes_signals_;
   unsigned seen_[NSIG]{};
   ::sigset_t mask_{};
-  std::atomic<bool> has_news_ = false;
+  const std::shared_ptr<std::atomic<bool>> has_news_ = std::make_shared<std::atomic<bool>>();
 };
 
 } // namespace understudy::web

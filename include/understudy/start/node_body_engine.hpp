@@ -127,6 +127,10 @@ UNDERSTUDY_SEAM const machine_kind& node_body::kind() const {
   return *shared->kind;
 }
 
+UNDERSTUDY_SEAM bool node_body::accepts_types() const {
+  return shared->accepts_types;
+}
+
 UNDERSTUDY_SEAM contact node_body::address() const {
   const auto now = newest();
   return {now->shared->self, now->shared->address};

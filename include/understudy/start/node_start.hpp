@@ -256,6 +256,8 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   start.returning = plan->returning;
   follow(*plan, o);
   auto good = validate(o, start.self, start.returning);
+  if (const auto roster = newest_configuration(start.found).content; good && roster)
+    good = o.monitor.types.check(roster->layout).map([](const auto&) {}); // the monitor warns
   if (good)
     good = connect(o, random, system, start, plan->voters);
   // If its certificate lacks the name in the roster, the node enters again under its new name.
@@ -294,7 +296,7 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
 [[nodiscard]] inline expected<recovered_state>
 refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
                  const machine_port& machine, random_source& random) {
-  refounding_hooks hooks{.on_loading = o.on_loading};
+  refounding_hooks hooks{.on_loading = o.on_loading, .accept_types = o.accept_types};
   if (founder.self.durable)
     hooks.open_store = [&] {
       return open_for_recovery(o, {.newcomer = founder.identity(),

@@ -167,6 +167,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->replies = std::make_unique<detail::side_thread>(system);
   shared->views = lives->views();
   shared->kind = &kind;
+  shared->accepts_types = options.accept_types;
   status_notes first; // g++ 12 warns wrongly about an initializer here
   first.begun = system.clock().now();
   first.name = self.name;
@@ -282,6 +283,9 @@ inline void update_incarnation(const node_body& next, std::vector<caf::actor> su
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
 start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
+  options.monitor.types = wire::detail::types_of(*what.machine, options.accept_types);
+  if (recover) // a program with its own main may have read the backup itself
+    options.restore.clear();
   options.log = detail::one_at_a_time(std::move(options.log));
   const auto lives = std::make_shared<incarnations>(
       system, detail::starter_for(system, options, what), detail::update_incarnation, options.log);
@@ -313,6 +317,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   shared->detaches = threads.detaches();
   shared->replies = std::make_unique<detail::side_thread>(system);
   shared->kind = machine.kind;
+  shared->accepts_types = options.accept_types;
   node_actors all{system, shared, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)

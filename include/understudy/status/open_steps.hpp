@@ -70,6 +70,8 @@ inline void add_kinds_steps(const std::vector<resource_usage>& usage,
   for (const auto& one : usage) {
     if (one.resource == "kinds_version")
       in_use = one.used;
+    else if (one.resource == "kinds_version_of_newest_host")
+      to.emplace_back("update the older hosts of named actors");
     else if (one.resource == "kinds_version_of_hosts" && one.used > in_use)
       to.push_back("raise-kinds " + std::to_string(one.used)
                    + (one.member.empty() ? "" : " --member ")

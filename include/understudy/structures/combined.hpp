@@ -17,7 +17,7 @@
 /// may declare these names, and has no data of its own:
 ///
 /// \code
-///   static constexpr std::uint32_t machine_version = 2; // the version of the cluster
+///   static constexpr std::uint32_t machine_version = 2; // default: the last in `versions`
 ///   using versions = version_table<adds_member<2, warehouse>>; // see combined/version_table.hpp
 ///   using commands = understudy::commands<transfer>;           // these use several members
 ///   static int apply(const transfer&, transaction&);           // see combined/transaction.hpp

@@ -38,16 +38,15 @@ public:
   using set_key_limits = mail::set_key_limits;
   using get_key_usage = mail::get_key_usage;
 
-  using commands
-      = understudy::commands<mail::letter, mail::send, mail::join, mail::renew, mail::leave,
-                             mail::hand_over, mail::begin, mail::finish, revive, erase,
-                             raise_version, set_limits, mail::finish_timed, mail::introduce,
-                             mail::report_end, erase_names, mail::send_keyed,
-                             mail::finish_submitting, set_key_limits, mail::claim>;
+  using commands = understudy::commands<
+      mail::letter, mail::send, mail::join, mail::renew, mail::leave, mail::hand_over, mail::begin,
+      mail::finish, revive, erase, raise_version, set_limits, mail::finish_timed, mail::introduce,
+      mail::report_end, erase_names, mail::send_keyed, mail::finish_submitting, set_key_limits,
+      mail::claim, mail::declare_layouts>;
   using queries
       = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
                             get_usage, mail::take_timed, list_names, list_oldest, describe_name,
-                            get_key_usage, mail::read_changes, mail::take_full>;
+                            get_key_usage, mail::read_changes, mail::take_full, mail::read_layouts>;
   using carrier = mail::finish_submitting;
 
   static constexpr structure_version machine_version{4};
@@ -73,6 +72,8 @@ public:
   bool apply(const mail::introduce& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end& c, const applied_at& at);
   mail::claim::reply apply(const mail::claim& c, const applied_at&);
+  bool apply(const mail::declare_layouts& c, const applied_at&);
+  [[nodiscard]] mail::read_layouts::reply query(const mail::read_layouts&) const;
   bool apply(const mail::begin& c, const applied_at&);
   mail::finish::reply apply(const mail::finish& c, const applied_at& at);
   mail::finish::reply apply(const mail::finish_timed& c, const applied_at& at);

@@ -16,6 +16,7 @@ template <class Read>
 [[nodiscard]] expected<remote_options> read_remote(remote_options o, Read read) {
   node_options node;
   node.forwarder.calls = o.client.calls;
+  node.accept_types = o.client.accept_types;
   node_option_table all{node, o.tcp};
   all.seeds = o.seeds;
   return read(all).and_then([&] {
@@ -24,6 +25,7 @@ template <class Read>
     o.seeds = all.seeds;
     o.tcp = adapted(std::move(o.tcp), node.timing);
     o.client.calls = node.forwarder.calls;
+    o.client.accept_types = node.accept_types;
     return all.outcome(o);
   });
 }
@@ -73,8 +75,9 @@ UNDERSTUDY_SEAM expected<remote_options> remote_options_from(caf::actor_system_c
                                                              int argc, const char* const* argv,
                                                              remote_options defaults) {
   return detail::read_remote(std::move(defaults), [&](detail::option_reader& all) {
-    const detail::texts used{"seed",        "certificate", "key",      "authority",  "cluster-name",
-                             "cluster-key", "timing",      "deadline", "waiting-max"};
+    const detail::texts used{"seed",         "certificate", "key",    "authority",
+                             "cluster-name", "cluster-key", "timing", "deadline",
+                             "waiting-max",  "accept-types"};
     for (auto& row : all.table.rows)
       row.group = std::ranges::count(used, row.name) > 0 ? "Client" : "";
     all.summary = "Calls a cluster.";

@@ -40,6 +40,7 @@ public:
          {"min-voters", &node.rules.min_voters,
           "voters that stops keep in a new cluster; 1 with --expect 1"},
          {"data", &node.directory, "existing directory for the data; default: memory", "DIR"},
+         {"accept-types", &node.accept_types, "run although the types differ from the stored ones"},
          {"log-bytes-max", &core.log_bytes_max, "size of the log while snapshots fail"}});
     table.add(
         "Between nodes",

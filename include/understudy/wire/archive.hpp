@@ -14,6 +14,8 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/tools/bytes_pool.hpp>
+#include <understudy/wire/plain_struct.hpp>
+#include <understudy/wire/shape.hpp>
 
 #include <cereal/cereal.hpp>
 #include <cereal/types/common.hpp>
@@ -199,6 +201,10 @@ concept serializes_itself = requires(T& value, Archive& archive) {
   value.serialize(archive);
 } && IsUnambiguous<T, Archive>::value && !cereal::traits::is_specialized<T, Archive>::value;
 
+/// cereal would look for a function of the base, which a `plain_struct` lacks.
+template <class T> inline constexpr bool is_base_class = false;
+template <class T> inline constexpr bool is_base_class<cereal::base_class<T>> = true;
+
 /// The items that a cereal::BinaryData<T> points to.
 template <class T> using item_of = std::remove_cv_t<std::remove_pointer_t<std::decay_t<T>>>;
 
@@ -241,8 +247,40 @@ public:
 
   /// Writes `values`, one after the other.
   template <class... Ts> output_archive& operator()(const Ts&... values) {
-    (write_value(values), ...);
+    if (tracer_) [[unlikely]]
+      (tracer_->visit(__builtin_addressof(values), sizeof(Ts), detail::shape_of<Ts>), ...);
+    else
+      (write_value(values), ...);
     return *this;
+  }
+  template <class T> output_archive& operator&(const T& value) { return (*this)(value); }
+  template <class T> output_archive& operator<<(const T& value) { return (*this)(value); }
+
+  /// Internal: writes one value, whose parts alone go to a tracer.
+  template <class T> void write_value(const T& value) {
+    if constexpr (detail::plain_number<T>) {
+      write_numbers(value);
+    } else if constexpr (detail::serializes_itself<T, output_archive,
+                                                   cereal::traits::is_output_serializable>) {
+      enter();
+      const_cast<T&>(value).serialize(*this); // the member also reads, so it is not const
+      leave();
+    } else if constexpr (detail::plain_struct<T>) {
+      enter();
+      detail::pass_fields(*this, const_cast<T&>(value));
+      leave();
+    } else if constexpr (detail::is_base_class<T>) {
+      (*this)(*value.base_ptr);
+    } else {
+      OutputArchive::operator()(value);
+    }
+  }
+
+  /// Internal: passes all further values to `to`. See wire/shape.hpp.
+  void trace(detail::tracer& to) { tracer_ = &to; }
+  void note_unstored(std::span<const void* const> fields) {
+    if (tracer_)
+      tracer_->excuse(fields);
   }
 
   /// Makes space for `size` more bytes.
@@ -300,19 +338,6 @@ public:
 private:
   static constexpr std::size_t small_bytes = 512;
 
-  template <class T> void write_value(const T& value) {
-    if constexpr (detail::plain_number<T>) {
-      write_numbers(value);
-    } else if constexpr (detail::serializes_itself<T, output_archive,
-                                                   cereal::traits::is_output_serializable>) {
-      enter();
-      const_cast<T&>(value).serialize(*this); // the member also reads, so it is not const
-      leave();
-    } else {
-      OutputArchive::operator()(value);
-    }
-  }
-
   void append(const std::byte* from, std::size_t size, std::size_t width) {
     detail::copy_items(data_ + size_, from, size, width);
     size_ += size;
@@ -348,6 +373,7 @@ private:
   std::size_t size_ = 0;
   std::size_t capacity_ = small_bytes;
   byte_sink* sink_ = nullptr;
+  detail::tracer* tracer_ = nullptr;
   std::size_t drained_ = 0; ///< bytes that the sink has received
 };
 
@@ -369,6 +395,8 @@ public:
     (read_value(values), ...);
     return *this;
   }
+  template <class T> input_archive& operator&(T&& value) { return (*this)(value); }
+  template <class T> input_archive& operator>>(T&& value) { return (*this)(value); }
 
   /// Returns the next `size` bytes, without a copy.
   [[nodiscard]] std::span<const std::byte> take(std::size_t size) {
@@ -446,6 +474,12 @@ private:
       enter();
       value.serialize(*this);
       leave();
+    } else if constexpr (detail::plain_struct<T>) {
+      enter();
+      detail::pass_fields(*this, value);
+      leave();
+    } else if constexpr (detail::is_base_class<T>) {
+      (*this)(*value.base_ptr);
     } else {
       InputArchive::operator()(value);
     }

@@ -32,12 +32,13 @@
 namespace understudy::wire {
 
 /// A type that can be encoded and decoded. This covers numbers, enums, strings, standard containers
-/// and vocabulary types, and empty structs. It also covers every type with cereal's `serialize`, or
+/// and vocabulary types, and plain structs. It also covers every type with cereal's `serialize`, or
 /// `save` and `load`.
 template <class T>
 concept codable = std::is_empty_v<T>
                   || (cereal::traits::is_output_serializable<T, output_archive>::value
-                      && cereal::traits::is_input_serializable<T, input_archive>::value);
+                      && cereal::traits::is_input_serializable<T, input_archive>::value)
+                  || detail::plain_struct<T>;
 
 /// Writes an `expected` as a flag, followed by the value or the failure.
 template <class T> void save(output_archive& archive, const expected<T>& result) {

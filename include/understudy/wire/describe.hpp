@@ -337,9 +337,7 @@ private:
 
   template <class T> static consteval declared_fields declared_in() {
     if constexpr (names_fields<T>)
-      return {&specimen<T>, field_places<T>,
-              spelled_fields<T>(std::make_index_sequence<field_places<T>.size()>{}),
-              count_simple_fields<T>() > 0};
+      return fields_of<T>;
     else
       return {.has_base = derived_aggregate<T, true>};
   }
@@ -347,7 +345,7 @@ private:
   /// The type needs no function in the namespace `cereal`.
   template <class T>
   static constexpr bool lists_fields_itself
-      = std::is_empty_v<T> || has_lister<describing_archive<false>, T>;
+      = std::is_empty_v<T> || has_lister<describing_archive<false>, T> || plain_struct<T>;
 
   /// The fields of containers and of standard types depend on their values.
   template <class T> static consteval bool lists_fields() {
@@ -375,8 +373,10 @@ private:
   template <class T, class... Version>
   void add_fields_of([[maybe_unused]] T& value, [[maybe_unused]] Version... version) {
     using sort = cereal::specialization;
-    if constexpr (may_call<T, sort::member_serialize>
-                  && requires { value.serialize(*this, version...); })
+    if constexpr (plain_struct<T>)
+      pass_fields(*this, value);
+    else if constexpr (may_call<T, sort::member_serialize>
+                       && requires { value.serialize(*this, version...); })
       value.serialize(*this, version...);
     else if constexpr (may_call<T, sort::member_load_save>
                        && requires { value.save(*this, version...); })

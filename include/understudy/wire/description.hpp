@@ -107,14 +107,13 @@ using shared_description = std::shared_ptr<const description>;
 /// Returns the name of a type without its scopes and its template arguments.
 [[nodiscard]] UNDERSTUDY_SEAM std::string plain_name(const std::type_info& type);
 
-/// The fields that an aggregate declares.
-struct declared_fields {
-  const void* object = nullptr; ///< in which `places` lie
-  std::span<const field_place> places = {};
-  const char* spelling = nullptr;
-  bool is_simple = true; ///< false: `json_form::compatible` has positions instead of the names
-  bool has_base = false;
-};
+/// Returns the name of each argument in a result of `spelled`.
+[[nodiscard]] UNDERSTUDY_SEAM std::vector<std::string> names_in(std::string_view spelling);
+
+/// Returns a huge number for an address below `object`.
+[[nodiscard]] inline std::size_t offset_in(const void* object, const void* address) {
+  return reinterpret_cast<std::uintptr_t>(address) - reinterpret_cast<std::uintptr_t>(object);
+}
 
 /// The steps of a walk through a type that do not depend on that type. Each step concerns the
 /// innermost open description.

@@ -36,8 +36,7 @@ namespace understudy::wire::detail {
   return std::string{text.empty() || (text[0] >= '0' && text[0] <= '9') ? "" : text};
 }
 
-/// Returns the name of each argument in a result of `spelled`.
-[[nodiscard]] inline std::vector<std::string> names_in(std::string_view spelling) {
+UNDERSTUDY_SEAM std::vector<std::string> names_in(std::string_view spelling) {
   spelling.remove_prefix(spelling.find(" = ") + 4); // the arguments begin after a bracket
   std::vector<std::string> names;
   std::size_t begin = 0;
@@ -66,11 +65,6 @@ UNDERSTUDY_SEAM std::string plain_name(const std::type_info& type) {
       outermost += c;
   }
   return last_name(outermost);
-}
-
-/// Returns a huge number for an address below `object`.
-[[nodiscard]] inline std::size_t offset_in(const void* object, const void* address) {
-  return reinterpret_cast<std::uintptr_t>(address) - reinterpret_cast<std::uintptr_t>(object);
 }
 
 /// Gives each part that lacks a name, or repeats an earlier name, its position.

@@ -20,13 +20,16 @@ namespace wire {
 
 template <std::size_t Count> struct unstored_fields {
   std::array<const void*, Count> addresses;
-  template <class Archive> void serialize(Archive&) {}
+  template <class Archive> void serialize([[maybe_unused]] Archive& archive) {
+    if constexpr (requires { archive.note_unstored(addresses); })
+      archive.note_unstored(addresses);
+  }
 };
 
 } // namespace wire
 
-/// Keeps `check_compatibility` from reporting fields as forgotten. Pass the result to the archive.
-/// The mark takes no bytes.
+/// Keeps a node and `check_compatibility` from reporting fields as forgotten. Pass the result to
+/// the archive. The mark takes no bytes.
 template <class... Fields>
 [[nodiscard]] wire::unstored_fields<sizeof...(Fields)> not_stored(const Fields&... fields) {
   return {{std::addressof(fields)...}};

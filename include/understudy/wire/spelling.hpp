@@ -10,6 +10,7 @@
 #include <array>
 #include <concepts>
 #include <cstddef>
+#include <span>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -35,6 +36,14 @@ consteval const char* spelled_values(std::index_sequence<I...>) {
 
 template <class T> consteval bool is_standard_type() {
   return std::string_view{__PRETTY_FUNCTION__}.find("T = std::") != std::string_view::npos;
+}
+
+/// Returns true unless the type belongs to the standard library, to cereal or to understudy.
+template <class T> consteval bool is_application_type() {
+  std::string_view name{__PRETTY_FUNCTION__};
+  name.remove_prefix(name.find("T = ") + 4);
+  return !name.starts_with("std::") && !name.starts_with("understudy::")
+         && !name.starts_with("cereal::") && !name.starts_with("tl::");
 }
 
 // -- counting the fields --------------------------------------------------------------------------
@@ -152,6 +161,10 @@ template <std::size_t Count> struct binder;
       const auto& [__VA_ARGS__] = specimen<T>.value;                                               \
       return places(__VA_ARGS__);                                                                  \
     }                                                                                              \
+    static void unpack(auto& whole, auto& use) {                                                   \
+      auto& [__VA_ARGS__] = whole;                                                                 \
+      use(__VA_ARGS__);                                                                            \
+    }                                                                                              \
   };
 // clang-format off
 UNDERSTUDY_BINDER(1, a)
@@ -206,5 +219,46 @@ template <class T, std::size_t... I>
 consteval const char* spelled_fields(std::index_sequence<I...>) {
   return spelled<field_places<T>[I]...>();
 }
+
+/// Initializes any field except a union.
+struct any_but_union {
+  std::size_t position;
+  template <class T> operator T() const&& { __builtin_unreachable(); }
+  template <class T>
+    requires std::is_union_v<T>
+  operator T() const&& = delete;
+};
+
+template <class T, std::size_t... I> consteval bool lacks_unions(std::index_sequence<I...>) {
+  return requires { T{any_but_union{I}...}; };
+}
+
+template <class T> consteval std::size_t count_initializers() {
+  if constexpr (count_simple_fields<T>() > 0)
+    return count_simple_fields<T>();
+  else
+    return most_initializers<T, 0, named_elements_max>();
+}
+
+/// `names_fields` for any type. A structured binding fails to compile with an anonymous union.
+template <class T>
+concept binds_fields
+    = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_empty_v<T> && !derived_aggregate<T>
+      && lacks_unions<T>(std::make_index_sequence<count_initializers<T>()>{}) && names_fields<T>;
+
+/// The fields that an aggregate declares.
+struct declared_fields {
+  const void* object = nullptr; ///< in which `places` lie
+  std::span<const field_place> places = {};
+  const char* spelling = nullptr;
+  bool is_simple = true; ///< false: `json_form::compatible` has positions instead of the names
+  bool has_base = false;
+};
+
+template <names_fields T>
+inline constexpr declared_fields fields_of{
+    &specimen<T>, field_places<T>,
+    spelled_fields<T>(std::make_index_sequence<field_places<T>.size()>{}),
+    count_simple_fields<T>() > 0};
 
 } // namespace understudy::wire::detail

@@ -111,9 +111,10 @@ public:
 
   json_tree ask(request what) { return fetch(with_options(std::move(what))); }
 
-private:
+  /// Sends a request to a route without the parameter `timeout`.
   json_tree fetch(const request& what) { return parse(send(what)); }
 
+private:
   [[nodiscard]] request with_options(request what) const {
     what.query.emplace_back("timeout", nlohmann::json(told_.timeout).dump());
     if (told_.keys.is_local)

@@ -9,6 +9,7 @@
 
 #include "data_client.hpp"
 #include "data_text.hpp"
+#include "finish_update.hpp"
 #include "history.hpp"
 #include "options.hpp"
 #include "tables.hpp"
@@ -35,6 +36,7 @@ public:
         {"api", &data_commands::list_requests},
         {"call", &data_commands::call},
         {"history", &data_commands::history},
+        {"finish-update", &data_commands::finish_update},
         {"send", &data_commands::send},
         {"actors", &data_commands::list_actors},
         {"actor", &data_commands::show_actor},
@@ -186,6 +188,7 @@ private:
     return body;
   }
 
+  void finish_update() { update_finisher{told_, service_, out_}.run(); }
   void history() { print_history(told_, service_, out_, err_); }
 
   // -- named actors -------------------------------------------------------------------------------

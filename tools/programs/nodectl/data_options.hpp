@@ -38,9 +38,9 @@ struct data_options {
 };
 
 [[nodiscard]] inline bool is_data_command(std::string_view name) {
-  constexpr std::array<std::string_view, 12> all{
-      "api",    "call",        "send",         "actors",      "actor",  "aside",
-      "revive", "erase-aside", "erase-actors", "raise-kinds", "queues", "history"};
+  constexpr std::array<std::string_view, 13> all{
+      "api",         "call",         "send",        "actors", "actor",   "aside",        "revive",
+      "erase-aside", "erase-actors", "raise-kinds", "queues", "history", "finish-update"};
   return std::ranges::count(all, name) > 0;
 }
 
@@ -73,6 +73,8 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
   auto* erase = app.add_subcommand("erase-actors", "delete actors with their timers and messages");
   auto* raise
       = app.add_subcommand("raise-kinds", "allow a version of the kinds that all hosts know");
+  app.add_subcommand("finish-update",
+                     "take the remaining steps of an update; this cannot be undone");
   const auto add_text
       = [](CLI::App* to, const char* name, std::optional<std::string>& value, const char* help) {
           return to->add_option_function<std::string>(

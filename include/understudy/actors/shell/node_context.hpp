@@ -43,6 +43,7 @@ struct node_context {
   /// Set before the actors start.
   std::unique_ptr<const detail::side_thread> replies;
   const machine_kind* kind = nullptr; ///< set before the actors start
+  bool accepts_types = false;         ///< set before the actors start
   call_intake calls;
   exit_latch exits;                     ///< counts the node's running actors
   std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles

@@ -44,10 +44,14 @@ public:
     auto terms = terms_for(kinds, options);
     if (!terms)
       return tl::unexpected{std::move(terms.error())};
-    const auto token = submit(mail::join{{holder_.value + 1}, duration_max, kinds.front().version});
+    const auto token = submit(mail::join{{holder_.value + 1}, duration_max, terms->version});
     if (!token)
       return tl::unexpected{token.error()};
     submit(mail::leave{{holder_.value++}});
+    static_cast<void>(
+        structures::detail::types_of(kinds, terms->version, false, [this](std::string_view line) {
+          context_.warnings.emplace_back(line);
+        }));
     host_.emplace(context_, std::move(kinds), *token, std::move(*terms));
     return settle();
   }

@@ -71,6 +71,7 @@ private:
     const std::shared_ptr<host_link> link{
         new host_link{what.name, {what.token.value + context_.failovers}, lease_, {}}};
     link->refuses_narrowing = true;
+    link->warn = [this, tell](const std::string& text) { tell([=, this] { warn(text); }); };
     link->report = [this, tell, own = std::weak_ptr{link},
                     number = what.number](const mail::timed_result& ended) {
       tell([this, by = own.lock(), number, ended] { on_result(*by, number, ended); });

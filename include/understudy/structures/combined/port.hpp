@@ -128,6 +128,19 @@ public:
     });
   }
 
+  void list_types(wire::detail::layout_writer& to, std::uint32_t version) const override {
+    to.select({version});
+    to.open();
+    detail::machine_code<M>::list_types(machine_, to, version);
+    to.close();
+    members::for_each_in(version, [&]<class Tag>(Tag) {
+      to.select({versions<Tag>::fields_in(version).used});
+      to.open(&typeid(Tag));
+      code<Tag>::list_types(machine_.template member<Tag>(), to, versions<Tag>::in(version));
+      to.close();
+    });
+  }
+
   void use_version(std::uint32_t version) override {
     const auto before = std::exchange(version_, version);
     members::for_each_in(version, [&]<class Tag>(Tag) {

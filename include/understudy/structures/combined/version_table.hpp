@@ -5,7 +5,6 @@
 /// Gives each member of a combined machine its version, for each version of the cluster.
 ///
 /// \code
-///   static constexpr std::uint32_t machine_version = 3;
 ///   using versions = understudy::version_table<understudy::adds_member<2, warehouse>,
 ///                                              understudy::raises_member<3, shop, 2>>;
 /// \endcode
@@ -63,7 +62,9 @@ template <std::uint32_t Cluster, class Tag, std::uint32_t Version> struct raises
 
 /// Lists `adds_member`, `raises_member` and `raises_fields`, in the order of the cluster's
 /// versions.
-template <class... Rows> struct version_table {};
+template <class... Rows> struct version_table {
+  static constexpr std::uint32_t newest = std::max({std::uint32_t{1}, Rows::cluster...});
+};
 
 namespace detail {
 

@@ -158,6 +158,17 @@ UNDERSTUDY_SEAM mail::claim::reply mailboxes::apply(const mail::claim& c, const 
   return detail::record_claim(all_, c);
 }
 
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::declare_layouts& c, const applied_at&) {
+  require_version(4);
+  const auto host = all_.slots.host_with(c.host);
+  return host && c.version == all_.version
+         && all_.layouts.declare(host, c, all_.slots.hosts().size());
+}
+
+UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layouts&) const {
+  return {all_.layouts.recorded()};
+}
+
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at&) {
   if (!all_.is_open(c.of))
     return false;
@@ -334,10 +345,15 @@ UNDERSTUDY_SEAM void mailboxes::measure(usage_meter& to) const noexcept {
   to.add("mailboxes", "oldest_seconds",
          static_cast<std::uint64_t>(oldest / std::chrono::seconds{1}));
   auto known = now.hosts > 0 ? UINT32_MAX : now.version;
-  for (const auto& [id, host] : all_.slots.hosts())
+  auto newest = now.version;
+  for (const auto& [id, host] : all_.slots.hosts()) {
     known = std::min(known, host.version);
+    newest = std::max(newest, host.version);
+  }
   to.add("mailboxes", "kinds_version", now.version);
   to.add("mailboxes", "kinds_version_of_hosts", known);
+  if (newest > known)
+    to.add("mailboxes", "kinds_version_of_newest_host", newest);
   if (const auto keys = all_.keys.usage(); all_.format >= 3) {
     to.add("mailboxes", "keys", keys.keys);
     to.add("mailboxes", "key_bytes", keys.bytes, keys.limits.bytes_max);

@@ -69,6 +69,10 @@ public:
             std::move(then));
   }
 
+  template <class Q, class Then> void ask_leader(const Q& what, interval deadline, Then then) {
+    open<Q>(query{encode_query<mailboxes>(what)}, deadline, std::move(then));
+  }
+
   /// Queries as soon as the reply can have news. `then` returns true if it had any.
   ///
   /// Every entry ends the wait, also one of another structure. So futile queries slow down.

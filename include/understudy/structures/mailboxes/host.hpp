@@ -14,6 +14,7 @@
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/structures/mailboxes/end_reporter.hpp>
+#include <understudy/structures/mailboxes/host/declaration.hpp>
 #include <understudy/structures/mailboxes/host/intake.hpp>
 #include <understudy/structures/mailboxes/host/results.hpp>
 #include <understudy/structures/mailboxes/host/scheduler.hpp>
@@ -84,6 +85,7 @@ public:
       life_.vacate(now);
     if (in_.format >= 2)
       ends_.step(now);
+    declaration_.step(now);
     results_.step(now);
     trials_.step(ends_.is_introduced() ? trials_max : 1, now);
     scheduler_.step(now);
@@ -92,7 +94,7 @@ public:
     intake_.step(now);
     return std::min({lease_wake, life_.wake_time(), slots_.wake_time(now), ends_.wake_time(now),
                      results_.wake_time(now), trials_.wake_time(now), scheduler_.wake_time(now),
-                     claims_.wake_time(now), intake_.wake_time(now)});
+                     claims_.wake_time(now), intake_.wake_time(now), declaration_.wake_time(now)});
   }
 
 private:
@@ -159,6 +161,7 @@ private:
   detail::host_trials trials_{in_, names_, life_};
   detail::host_scheduler scheduler_{in_, names_, life_, claims_};
   detail::host_results results_{in_, names_, life_};
+  detail::host_declaration declaration_{in_};
   detail::end_reporter ends_{in_.calls, {in_.token, in_.terms.origin}};
   std::optional<std::uint64_t> lapses_;
   instant held_since_ = {}; ///< the end of the newest lapse

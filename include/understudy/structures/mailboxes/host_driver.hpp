@@ -6,6 +6,7 @@
 
 #include <understudy/structures/mailboxes/channel.hpp>
 #include <understudy/structures/mailboxes/failure_policy.hpp>
+#include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -101,6 +102,8 @@ struct host_terms {
   std::size_t threads = 4;            ///< an estimate of the threads of CAF
   std::size_t queued_max = batch_max; ///< messages of one lane that wait in the host
   std::size_t window_min = 16;        ///< see `host_claims::window`
+  std::uint32_t version = 1;          ///< the highest version of its kinds
+  std::vector<detail::kind_types> types = {};
 };
 
 } // namespace understudy::structures::mail

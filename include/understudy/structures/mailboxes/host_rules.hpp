@@ -85,6 +85,7 @@ inline void remove_host(mail_store& in, holder_id host, mail::turn_number suspec
   in.slots.remove(host, at);
   in.takeovers.forget(host);
   in.claims.erase(host);
+  in.layouts.forget(host);
 }
 
 /// With `defers_trials`, the successors of its trials are suspect too. They may be just as fatal,

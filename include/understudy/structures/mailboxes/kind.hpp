@@ -7,16 +7,17 @@
 /// \code
 ///   struct cart {
 ///     static constexpr std::string_view kind_name = "cart";
-///     struct add { using reply = int; std::string article; /* serialize */ };
+///     struct add { using reply = int; std::string article; };
 ///     using messages = understudy::commands<add>; // append, and never reorder or remove
 ///     struct count { using reply = std::size_t; };
 ///     using queries = understudy::queries<count>; // optional
 ///     std::size_t query(count) const { return items.size(); }
-///     std::map<std::string, int> items;           /* serialize */
+///     std::map<std::string, int> items;
 ///   };
 /// \endcode
 ///
-/// All kinds of a host have the same `machine_version`: see core/machine_version.hpp.
+/// The kinds of a host count their versions together. A kind that changes names the new version as
+/// its `machine_version`: see core/machine_version.hpp.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
@@ -97,10 +98,11 @@ template <actor_kind K, query_of<K> Q> [[nodiscard]] bytes encode_kind_query(con
   return wire::encode_request(tag, what, version_of<K>, nullptr, wire::item_order::sorted);
 }
 
-template <actor_kind K, message_of<K> M>
+template <actor_kind K, class M>
 [[nodiscard]] mail::letter encode_letter(std::string_view name, const M& what, interval delay,
                                          [[maybe_unused]] wire::item_order order) {
   constexpr auto tag = understudy::detail::list_traits<typename K::messages>::template position<M>;
+  static_assert(message_of<M, K>, "the kind must list this message once in its `messages`");
   bytes body;
   if constexpr (understudy::detail::explain_messages(commands<M>{}))
     body = wire::encode_request(tag, what, version_of<K>, nullptr, order);
@@ -112,7 +114,7 @@ template <actor_kind K, message_of<K> M>
 } // namespace detail
 
 /// Returns the command of `mailboxes` that sends a message, such as for `transaction::apply`.
-template <actor_kind K, message_of<K> M>
+template <actor_kind K, class M>
 [[nodiscard]] mail::letter letter_to(std::string_view name, const M& what, interval delay = {}) {
   // `apply` can store these bytes, so they are the same in all releases.
   return detail::encode_letter<K>(name, what, delay, wire::item_order::of_container);

@@ -11,6 +11,7 @@
 #include <understudy/structures/mailboxes/answer_table.hpp>
 #include <understudy/structures/mailboxes/change_table.hpp>
 #include <understudy/structures/mailboxes/idempotency_table.hpp>
+#include <understudy/structures/mailboxes/layout_table.hpp>
 #include <understudy/structures/mailboxes/message_table.hpp>
 #include <understudy/structures/mailboxes/slot_table.hpp>
 #include <understudy/structures/mailboxes/takeover_table.hpp>
@@ -53,6 +54,8 @@ template <class = void> struct lazy_mail_store {
   idempotency_table keys;
   change_table changes;
   cow_map<holder_id, newest_claim> claims;
+
+  layout_table layouts; ///< from version 4 on
 
   void use_format(std::uint32_t next) {
     format = next;
@@ -142,8 +145,10 @@ template <class = void> struct lazy_mail_store {
       archive(keys, changes, claims);
       messages.serialize_claims(archive);
     }
-    if (marked & has_version_4)
+    if (marked & has_version_4) {
       messages.serialize_salts(archive);
+      archive(layouts);
+    }
     if constexpr (Archive::is_loading::value) {
       state_bytes = marked & ~(has_version_2 | has_version_3 | has_version_4);
       use_format(std::max({format, marked & has_version_2 ? 2U : 1U,

@@ -11,6 +11,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/mailboxes/channel.hpp>
+#include <understudy/structures/mailboxes/sender_check.hpp>
 
 #include <algorithm>
 #include <bitset>
@@ -38,7 +39,7 @@ public:
 
   /// `id` is random.
   sender(call_driver& driver, holder_id id)
-      : id_{id}, sending_{driver, channel::pipelined}, reading_{driver} {}
+      : id_{id}, sending_{driver, channel::pipelined}, reading_{driver}, check_{driver} {}
 
   [[nodiscard]] ticket newest() const { return newest_; }
 
@@ -50,8 +51,10 @@ public:
     return open_.empty() || open_.begin()->first > last;
   }
 
-  /// An empty `key` stands for a message without an idempotency key.
-  void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {}) {
+  /// An empty `key` stands for a message without an idempotency key. With `types`, the message
+  /// is sent only if they fit the recorded layout of its kind.
+  void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {},
+           const understudy::detail::kind_outline* types = nullptr) {
     if (auto bad
         = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
       return then(fail(errc::rejected, std::move(*bad)));
@@ -65,19 +68,20 @@ public:
     unsent_.insert(unsent_.end(), newest_);
     open_.emplace_hint(
         open_.end(), newest_,
-        request{std::move(what), wants_answer, deadline, std::move(then), std::move(key)});
+        request{std::move(what), wants_answer, deadline, std::move(then), std::move(key), types});
   }
 
   [[nodiscard]] instant step(instant now) {
     while (!deadlines_.empty() && deadlines_.begin()->first <= now)
       time_out(deadlines_.begin()->second);
-    while (sending_.is_free(now) && !unsent_.empty() && !is_in_flight(open_.at(*unsent_.begin())))
+    while (sending_.is_free(now) && has_fit_message(now)
+           && !is_in_flight(open_.at(*unsent_.begin())))
       send_batch(now);
     if (reading_.is_free(now) && awaited_ > 0)
       reading_.await(read_answers{id_, seen_}, read_limit,
                      [this](const auto& got, instant) { return on_answers(got); });
     return std::min({deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
-                     sending_.wake_time(now), reading_.wake_time(now)});
+                     sending_.wake_time(now), reading_.wake_time(now), check_.wake_time(now)});
   }
 
 private:
@@ -92,6 +96,7 @@ private:
     instant deadline;
     taker then;
     std::string key;
+    const understudy::detail::kind_outline* types = nullptr;
     bool is_awaited = false; ///< its `send` has ended
     std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
   };
@@ -112,6 +117,18 @@ private:
     return std::ranges::any_of(flights_, [&](const flight& in) { return in.names[one.bucket]; });
   }
 
+  /// Ends the first unsent messages while their types are refused. Returns true if one can go.
+  [[nodiscard]] bool has_fit_message(instant now) {
+    while (!unsent_.empty()) {
+      const auto& first = open_.at(*unsent_.begin());
+      const auto fits = check_.verdict_on(first.types, first.what.to, now);
+      if (!fits || *fits)
+        return fits.has_value();
+      end(*unsent_.begin(), tl::unexpected{fits->error()});
+    }
+    return false;
+  }
+
   void send_batch(instant now) {
     send batch{id_, seen_};
     std::vector<std::string> keys;
@@ -119,7 +136,8 @@ private:
     auto space = sending_.space();
     for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
       const auto& one = open_.at(*i);
-      if (!space.admits(one.what.size()) || is_in_flight(one))
+      const auto fits = check_.verdict_on(one.types, one.what.to, now);
+      if (!fits || !*fits || !space.admits(one.what.size()) || is_in_flight(one))
         break;
       batch.items.push_back({one.what, *i, one.wants_answer});
       batch.keep = std::clamp<interval>(one.deadline - now, batch.keep, duration_max);
@@ -235,6 +253,7 @@ private:
   holder_id id_;
   channel sending_;
   channel reading_;
+  detail::sender_check check_;
   std::map<ticket, request> open_;
   std::set<std::pair<instant, ticket>> deadlines_;
   std::set<ticket> unsent_;

@@ -82,7 +82,8 @@ public:
   /// Compares the layouts, and replays the samples.
   void check_file(const release_lines& stored) {
     for (const auto& line : stored)
-      if (!is_sample(line) && !line.key.starts_with(switch_prefix) && !records_kind(line)) {
+      if (!is_sample(line) && !line.key.starts_with(switch_prefix) && !records_kind(line)
+          && !records_position(line)) {
         const auto* own = find_line(layouts_, line.key);
         compare(line, "the layout", line.value, own ? own->value : "missing");
       }
@@ -223,7 +224,9 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   if (!versions)
     return tl::unexpected{versions.error()};
   comparison newest{current, known, path_of(known)};
-  kinds_comparison kinds{current.kinds};
+  auto with_positions = current.kinds;
+  add_positions(wire::detail::types_of(*current.blank), with_positions.samples);
+  kinds_comparison kinds{with_positions};
   release_lines newest_lines;
   last_snapshots snapshots;
   std::string differences;

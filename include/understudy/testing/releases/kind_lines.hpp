@@ -14,6 +14,7 @@
 #include <understudy/testing/releases/layout.hpp>
 #include <understudy/testing/releases/release_file.hpp>
 #include <understudy/wire/description.hpp>
+#include <understudy/wire/layout.hpp>
 
 #include <algorithm>
 #include <concepts>
@@ -28,9 +29,14 @@
 namespace understudy::testing::releases {
 
 inline constexpr std::string_view kinds_prefix = "kinds ";
+inline constexpr std::string_view position_prefix = "position of ";
 
 [[nodiscard]] inline bool records_kind(const release_line& line) {
   return line.key.starts_with(kinds_prefix);
+}
+
+[[nodiscard]] inline bool records_position(const release_line& line) {
+  return line.key.starts_with(position_prefix);
 }
 
 /// Takes the layout of a kind. No query is stored, so a released version can get further queries.
@@ -98,11 +104,20 @@ inline void add_choices(const wire::detail::description& type, const std::string
   }
 }
 
+/// Adds the positions of the fields of plain structs. The ranks in a layout follow the declaration,
+/// so they cannot show that two such fields are swapped.
+inline void add_positions(const wire::detail::build_types& of, release_lines& to) {
+  for (const auto& [field, position] : of.field_positions())
+    if (const auto key = std::string{position_prefix} + key_part(field); !find_line(to, key))
+      to.push_back({key, std::to_string(position)});
+}
+
 /// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
 template <class K> void add_kind_constants(release_lines& to) {
   using wire::detail::description_of;
   to.push_back({kind_key("sample", "initial state", K::kind_name),
                 to_hex(structures::mail::encode_state(K{}).data)});
+  add_positions({understudy::detail::list_kind<K>}, to);
   add_choices(*description_of(K{}), "state", K::kind_name, to);
   for_each_request<K>([&]<class R>(const R& request, const request_place& at) {
     add_choices(*description_of(request), at.text(), K::kind_name, to);
@@ -139,7 +154,6 @@ void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
 template <class... Kinds, class... Samples>
 [[nodiscard]] kinds_build kinds_of(const Samples&... samples) {
   constexpr auto newest = std::max({version_of<Kinds>...});
-  static_assert(((version_of<Kinds> == newest) && ...), "all kinds need the same machine_version");
   kinds_build all{newest};
   all.add_layouts = [](std::uint32_t version, release_lines& to) {
     (add_kind_layouts<Kinds>(version, to), ...);

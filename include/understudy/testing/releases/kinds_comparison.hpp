@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Compares the kinds of a build with their lines in the files of all releases.
+/// Compares the kinds of a build, and the positions of its fields, with their lines in the files of
+/// all releases.
 
 #include <understudy/testing/releases/kind_lines.hpp>
 #include <understudy/testing/releases/release_file.hpp>
@@ -21,7 +22,7 @@ public:
 
   void check_file(const std::string& path, const release_lines& stored) {
     for (const auto& line : stored)
-      if (records_kind(line)) {
+      if (records_kind(line) || records_position(line)) {
         keys_.insert(line.key);
         if (const auto why = difference_in(path, line); !why.empty())
           differences_
@@ -36,8 +37,7 @@ public:
       for (const auto& own : recorded.layouts)
         if (!keys_.contains(own.key) && !records_query(own))
           all += recorded.path + ": the file lacks `" + own.key + " = " + own.value
-                 + "`. A new kind or message needs `since`, and a new machine_version in all "
-                   "kinds\n";
+                 + "`. A new kind or message needs `since`, and a new machine_version\n";
     return all;
   }
 

@@ -58,6 +58,7 @@ using node_host
   membership.self.pinned = how.pinned;
   membership.rules = options.rules;
   membership.relays = !has_stand_in(options.parts, part_place::forwarder);
+  membership.types = wire::detail::types_of(*machine, membership.types.overrides);
   membership.found = how.found;
   membership.expect = how.expect;
   membership.restore = std::move(how.restore);

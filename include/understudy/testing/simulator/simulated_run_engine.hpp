@@ -7,6 +7,7 @@
 #include <understudy/testing/simulator/simulated_cluster.hpp>
 #include <understudy/testing/simulator/simulated_run.hpp>
 
+#include <cstdio>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -174,6 +175,18 @@ UNDERSTUDY_SEAM bool simulated_run::settled() {
   return all_->settled();
 }
 
+namespace detail {
+
+/// Prints each warning once, although a test makes many runs.
+inline void warn_of_omitted_fields(const machine_port& blank) {
+  static thread_local std::set<std::string> printed;
+  for (const auto& line : wire::detail::types_of(blank).omitted_fields())
+    if (printed.insert(line).second)
+      std::fprintf(stderr, "understudy: %s\n", line.c_str());
+}
+
+} // namespace detail
+
 UNDERSTUDY_SEAM void simulated_run::check_all() {
   all_->check_all();
   std::set<cluster_id> seen;
@@ -181,6 +194,7 @@ UNDERSTUDY_SEAM void simulated_run::check_all() {
     const auto& in = all_->part<raft_core>(id).committed().content;
     if (!in || !seen.insert(in->cluster).second)
       continue;
+    detail::warn_of_omitted_fields(all_->part<replica>(id).first_machine());
     rehearsal again{all_->rules().past(in->cluster), all_->part<replica>(id).first_machine()};
     if (const auto fault = again.find_fault())
       all_->fail_run(fault->rule, fault->rule + ": " + fault->seen);

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Records the layout of the state machine's types once all members have declared the same one.
+
+#include <understudy/core/configuration.hpp>
+#include <understudy/core/errors.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+
+namespace understudy::detail {
+
+[[nodiscard]] inline std::optional<std::uint64_t> layout_vote_of(const configuration& in,
+                                                                 member_id who) {
+  const auto found = std::ranges::find(in.layout_votes, who, &layout_vote::who);
+  return found == in.layout_votes.end() ? std::nullopt : std::optional{found->digest};
+}
+
+[[nodiscard]] inline bool all_vote_for(const configuration& in, const recorded_layout& one) {
+  return std::ranges::all_of(in.members, [&](const member& m) {
+    return m.status != standing::present || layout_vote_of(in, m.id) == one.digest;
+  });
+}
+
+/// A declaration of the recorded layout only withdraws the member's earlier vote.
+[[nodiscard]] inline expected<configuration> with_layout_vote(configuration next, member_id who,
+                                                              const recorded_layout& own) {
+  if (next.protocol_version < layouts_since || own.version != next.machine_version)
+    return fail(errc::version_not_in_use, "the layout is not for the versions in use");
+  if (own.types.size() > recorded_layout::bytes_max)
+    return fail(errc::too_large, "the layout has more than 256 KiB");
+  std::erase_if(next.layout_votes, [&](const layout_vote& one) {
+    return one.who == who || std::ranges::count(next.members, one.who, &member::id) == 0;
+  });
+  if (own == next.layout)
+    return next;
+  next.layout_votes.push_back({who, own.digest});
+  if (all_vote_for(next, own)) {
+    next.layout = own;
+    next.layout_votes.clear();
+  }
+  return next;
+}
+
+} // namespace understudy::detail

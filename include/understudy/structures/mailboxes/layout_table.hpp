@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Remembers the layout of each kind of named actors, once all hosts agree on it.
+
+#include <understudy/core/machine_version.hpp>
+#include <understudy/core/recorded_layout.hpp>
+#include <understudy/structures/lease.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+
+namespace understudy::structures {
+
+namespace mail {
+
+using layouts_by_kind = std::map<std::string, understudy::detail::recorded_layout>;
+
+struct read_layouts {
+  static constexpr structure_version since{4};
+  struct reply {
+    layouts_by_kind recorded = {};
+    template <class Archive> void serialize(Archive& archive) { archive(recorded); }
+  };
+  template <class Archive> void serialize(Archive&) {}
+};
+
+/// Declares the kinds of a host, for the version of the kinds that is in use.
+struct declare_layouts {
+  static constexpr structure_version since{4};
+  using reply = bool; ///< false: another host disagrees, or has not declared its kinds yet
+  fencing_token host = {};
+  std::uint32_t version = 1;
+  layouts_by_kind kinds = {};
+  bool replaces = false; ///< an operator accepts the differences from the recorded layouts
+  template <class Archive> void serialize(Archive& archive) {
+    archive(host, version, kinds, replaces);
+  }
+};
+
+} // namespace mail
+
+namespace detail {
+
+class layout_table {
+public:
+  static constexpr std::size_t kinds_max = 1'000; ///< further kinds are not recorded
+
+  [[nodiscard]] const mail::layouts_by_kind& recorded() const { return recorded_; }
+
+  /// `hosts` is the number of all hosts. Returns the reply to `what`.
+  bool declare(holder_id host, const mail::declare_layouts& what, std::size_t hosts) {
+    auto& own = votes_[host] = {what.version};
+    for (const auto& [kind, layout] : what.kinds)
+      own.digests[kind] = layout.digest;
+    bool is_settled = true;
+    for (const auto& [kind, layout] : what.kinds) {
+      const auto old = recorded_.find(kind);
+      const bool is_open = old == recorded_.end() ? recorded_.size() < kinds_max
+                                                  : old->second.version < what.version
+                                                        || (what.replaces && old->second != layout);
+      if (is_open && count_votes(kind, layout) == hosts)
+        recorded_[kind] = layout;
+      else if (is_open)
+        is_settled = false;
+    }
+    return is_settled;
+  }
+
+  void forget(holder_id host) { votes_.erase(host); }
+
+  template <class Archive> void serialize(Archive& archive) { archive(recorded_, votes_); }
+
+private:
+  struct vote {
+    std::uint32_t version = 0;
+    std::map<std::string, std::uint64_t> digests = {};
+    template <class Archive> void serialize(Archive& archive) { archive(version, digests); }
+  };
+
+  /// A host without the kind agrees with any layout.
+  [[nodiscard]] std::size_t count_votes(const std::string& kind,
+                                        const understudy::detail::recorded_layout& layout) const {
+    std::size_t count = 0;
+    for (const auto& [host, one] : votes_)
+      if (const auto found = one.digests.find(kind);
+          one.version == layout.version
+          && (found == one.digests.end() || found->second == layout.digest))
+        ++count;
+    return count;
+  }
+
+  mail::layouts_by_kind recorded_;
+  std::map<holder_id, vote> votes_;
+};
+
+} // namespace detail
+
+} // namespace understudy::structures

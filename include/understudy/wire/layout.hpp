@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Records how a build stores its types, and checks a build against such a record.
+///
+/// docs/evolving.md lists the changes that the check refuses.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
+#include <understudy/core/recorded_layout.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/wire/layout_node.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace understudy::wire::detail {
+
+using understudy::detail::recorded_layout;
+
+/// The types of one state machine or kind in this build. No function throws.
+struct build_types {
+  std::function<type_lister> list = {};
+  bool overrides = false; ///< an operator accepts all differences
+
+  [[nodiscard]] recorded_layout layout_in(std::uint32_t version) const;
+
+  /// Fails with `version_unsupported` if this build would misread the data. Otherwise returns a
+  /// warning about the other differences, or an empty text. With `may_be_older`, the build may lack
+  /// fields.
+  [[nodiscard]] expected<std::string> check(const recorded_layout& stored,
+                                            bool may_be_older = false) const;
+
+  /// Returns a warning for each field that a `serialize` leaves out without `not_stored`.
+  [[nodiscard]] std::vector<std::string> omitted_fields() const;
+
+  /// Returns the position of each field of a plain struct, among the fields of its version.
+  [[nodiscard]] std::map<std::string, std::size_t> field_positions() const;
+};
+
+/// Returns the types of a state machine, which is in its initial state.
+[[nodiscard]] inline build_types types_of(const machine_port& blank, bool overrides = false) {
+  const std::shared_ptr<const machine_port> own = blank.copy();
+  return {[own](layout_writer& to, std::uint32_t version) { own->list_types(to, version); },
+          overrides};
+}
+
+} // namespace understudy::wire::detail
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/wire/layout_engine.hpp>
+#endif

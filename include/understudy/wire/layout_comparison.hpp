@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Compares a recorded layout with that of a build.
+///
+/// Two differences prove that the build would misread the data: a recorded name has moved, or the
+/// bytes differ outside of all types with their own `load`. Each other difference is a doubt.
+
+#include <understudy/wire/layout_node.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::wire::detail {
+
+class layout_comparison {
+public:
+  layout_comparison(const layout_node& before, const layout_node& now, bool may_be_older)
+      : may_be_older_{may_be_older} {
+    compare(before, now, {});
+  }
+
+  std::set<std::string> proofs;
+  std::set<std::string> doubts;
+
+private:
+  struct place {
+    std::string type = {};  ///< the innermost record or list with a name
+    std::string field = {}; ///< within it
+    bool is_strict = true;  ///< no type around it has its own `load`
+  };
+
+  /// A part of a type, with its path.
+  struct item {
+    std::string name;
+    const layout_node* node;
+  };
+  using items = std::vector<item>;
+
+  void note(bool is_proof, const place& at, const std::string& what) {
+    const auto where = at.type + (at.field.empty() || at.field == at.type ? "" : '.' + at.field);
+    (is_proof ? proofs : doubts).insert(where + (where.empty() ? "" : ": ") + what);
+  }
+
+  /// Returns true if the bytes of a type are exactly those of its parts.
+  [[nodiscard]] static bool is_group(const layout_node& one) {
+    return one.sort == shape_sort::record && !one.has_own_load;
+  }
+
+  /// Returns true if the type may have the same bytes as several other parts.
+  [[nodiscard]] static bool is_vague(const item& one) {
+    return one.node->has_own_load || one.node->sort == shape_sort::opaque
+           || one.node->sort == shape_sort::array;
+  }
+
+  [[nodiscard]] static items parts_of(const layout_node& whole) {
+    items all;
+    for (const auto& one : whole.parts)
+      all.push_back({one.name, &one});
+    return all;
+  }
+
+  /// Replaces each group with its parts, because a new grouping keeps the bytes.
+  [[nodiscard]] static items flattened(const items& nested) {
+    items all;
+    for (const auto& one : nested) {
+      if (!is_group(*one.node))
+        all.push_back(one);
+      else
+        for (const auto& inner : flattened(parts_of(*one.node)))
+          all.push_back(
+              {one.name + (one.name.empty() || inner.name.empty() ? "" : ".") + inner.name,
+               inner.node});
+    }
+    return all;
+  }
+
+  /// Returns the position of a name, or the number of items unless it is there exactly once.
+  [[nodiscard]] static std::size_t position_of(const std::string& name, const items& in) {
+    if (name.empty() || std::ranges::count(in, name, &item::name) != 1)
+      return in.size();
+    return static_cast<std::size_t>(std::ranges::find(in, name, &item::name) - in.begin());
+  }
+
+  /// Returns the first name that only `some` has, in quotes.
+  [[nodiscard]] static std::string only_in(const items& some, const items& others) {
+    for (const auto& one : some)
+      if (!one.name.empty() && std::ranges::count(others, one.name, &item::name) == 0)
+        return '`' + one.name + '`';
+    return "a part";
+  }
+
+  void compare(const layout_node& before, const layout_node& now, place at) {
+    using enum shape_sort;
+    at.is_strict = at.is_strict && !now.has_own_load && !before.has_own_load;
+    if (before.sort == now.sort && before.size == now.size)
+      return compare_alike(before, now, std::move(at));
+    if (is_group(before) || is_group(now))
+      return compare_fields(flattened({{"", &before}}), flattened({{"", &now}}), at);
+    const bool is_known
+        = before.sort == now.sort || (!is_vague({"", &before}) && !is_vague({"", &now}));
+    note(at.is_strict && is_known, at, "its type has changed");
+  }
+
+  void compare_alike(const layout_node& before, const layout_node& now, place at) {
+    using enum shape_sort;
+    if (before.type != now.type && !before.type.empty() && !now.type.empty())
+      note(false, at, "the type `" + before.type + "` is now `" + now.type + '`');
+    if (now.sort == integer)
+      return compare_enumerators(before, now, at);
+    if (now.sort == record && !now.type.empty() && !now.type.starts_with("std::"))
+      at = {now.type, {}, at.is_strict};
+    if (now.sort == choice && at.type.empty())
+      at.type = now.name;
+    now.sort == choice ? compare_choices(parts_of(before), parts_of(now), at)
+                       : compare_fields(parts_of(before), parts_of(now), at);
+  }
+
+  void compare_enumerators(const layout_node& before, const layout_node& now, const place& at) {
+    for (const auto& old : before.parts) {
+      const auto same = std::ranges::find(now.parts, old.name, &layout_node::name);
+      if (same == now.parts.end())
+        note(false, at, "the value `" + old.name + "` is missing");
+      else if (same->type != old.type)
+        note(true, at, "the value `" + old.name + "` has another number");
+    }
+  }
+
+  void compare_choices(const items& before, const items& now, const place& at) {
+    if (has_moved(before, now, true, at))
+      return;
+    if (before.size() != now.size())
+      note_count(false, before, now, at);
+    compare_each(before, now, at);
+  }
+
+  void compare_fields(items before, items now, const place& at) {
+    if (has_moved(before, now, false, at))
+      return;
+    const auto count = [](const item& one) { return flattened({one}).size(); };
+    if (!std::ranges::equal(before, now, {}, count, count)) {
+      before = flattened(before);
+      now = flattened(now);
+    }
+    if (before.size() != now.size())
+      note_count(at.is_strict && !may_be_regrouped(before, now)
+                     && !(may_be_older_ && now.size() < before.size()),
+                 before, now, at);
+    else if (!has_moved(before, now, at.is_strict, at))
+      compare_each(before, now, at);
+  }
+
+  /// Returns true if the shorter list has a further part that may stand for several parts.
+  [[nodiscard]] static bool may_be_regrouped(const items& a, const items& b) {
+    return a.size() > b.size()
+               ? may_be_regrouped(b, a)
+               : std::ranges::count_if(a, is_vague) > std::ranges::count_if(b, is_vague);
+  }
+
+  void note_count(bool is_proof, const items& before, const items& now, const place& at) {
+    note(is_proof, at,
+         now.size() > before.size() ? only_in(now, before) + " is new, without a new version"
+                                    : only_in(before, now) + " is missing");
+  }
+
+  /// Without `by_position`, only another order counts.
+  bool has_moved(const items& before, const items& now, bool by_position, const place& at) {
+    std::size_t last = 0;
+    for (std::size_t old = 0; old < before.size(); ++old) {
+      const auto& name = before[old].name;
+      const auto found = position_of(name, now);
+      if (found == now.size() || position_of(name, before) != old)
+        continue;
+      if (by_position ? found != old : found < last) {
+        note(true, at,
+             '`' + name
+                 + (by_position ? "` has moved from position " + std::to_string(old + 1) + " to "
+                                      + std::to_string(found + 1)
+                                : "` has moved before `" + now[last].name + '`'));
+        return true;
+      }
+      last = found;
+    }
+    return false;
+  }
+
+  void compare_each(const items& before, const items& now, const place& at) {
+    for (std::size_t i = 0; i < std::min(before.size(), now.size()); ++i) {
+      const auto& name = now[i].name;
+      if (before[i].name != name && !before[i].name.empty() && !name.empty())
+        note(false, at, '`' + before[i].name + "` is now `" + name + '`');
+      compare(*before[i].node, *now[i].node,
+              {at.type, name.empty() ? at.field : name, at.is_strict});
+    }
+  }
+
+  bool may_be_older_;
+};
+
+} // namespace understudy::wire::detail

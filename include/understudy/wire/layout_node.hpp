@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// The layout of a type as a tree, and the interface that builds it.
+
+#include <understudy/wire/archive.hpp>
+
+#include <cstdint>
+#include <string>
+#include <typeinfo>
+#include <vector>
+
+namespace understudy::wire::detail {
+
+/// One type at its place in another type. Clusters store these bytes.
+struct layout_node {
+  shape_sort sort = shape_sort::opaque;
+  std::string name = {};     ///< of the field, alternative, request or enumerator; may be empty
+  std::string type = {};     ///< the name of a record or a number, or the bytes of an enumerator
+  std::uint32_t size = 0;    ///< bytes of a number, or elements of an array
+  bool has_own_load = false; ///< the type may read other bytes than it writes
+  std::vector<layout_node> parts = {};
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(sort, name, type, size, has_own_load, parts);
+  }
+};
+
+/// Takes the types of a state machine or a kind, as nested lists.
+class layout_writer : public tracer {
+public:
+  /// Selects the added fields of the next values.
+  virtual void select(field_versions versions) = 0;
+  /// Begins a list, which has the name of `type` if that is given.
+  virtual void open(const std::type_info* type = nullptr) = 0;
+  virtual void close() = 0;
+
+  template <class T> void add(const T& value) {
+    visit(__builtin_addressof(value), sizeof(T), shape_of<T>);
+  }
+  /// Leaves one position of a list empty.
+  void skip() { visit(nullptr, 0, {}); }
+
+protected:
+  ~layout_writer() = default;
+};
+
+/// Writes the types that exist in `version`.
+using type_lister = void(layout_writer& to, std::uint32_t version);
+
+} // namespace understudy::wire::detail

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Builds the layout of a type from the values that its `serialize` passes to the archive.
+
+#include <understudy/core/service_name.hpp>
+#include <understudy/wire/description.hpp>
+#include <understudy/wire/layout_node.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::wire::detail {
+
+class layout_tracer final : public layout_writer {
+public:
+  /// Deeper types are opaque.
+  static constexpr std::size_t levels_max = 32;
+
+  /// With `all_fields`, it ignores the versions of added fields.
+  explicit layout_tracer(bool all_fields) : all_fields_{all_fields} {
+    archive_.trace(*this);
+    archive_.allow_depth(state_depth_max);
+    open_.push_back({{shape_sort::choice}});
+  }
+
+  [[nodiscard]] layout_node& result() { return open_.front().made; }
+  [[nodiscard]] const std::set<std::string>& omitted() const { return omitted_; }
+  [[nodiscard]] const std::map<std::string, std::size_t>& positions() const { return positions_; }
+
+  void select(field_versions versions) override {
+    archive_.select(all_fields_ ? field_versions{} : versions);
+  }
+
+  void open(const std::type_info* type) override {
+    open_.push_back({{shape_sort::choice, type ? plain_name(*type) : ""}});
+  }
+
+  void close() override {
+    auto done = std::move(open_.back().made);
+    open_.pop_back();
+    while (done.sort == shape_sort::choice && !done.parts.empty()
+           && is_empty_place(done.parts.back()))
+      done.parts.pop_back();
+    open_.back().made.parts.push_back(std::move(done));
+  }
+
+  void visit(const void* value, std::size_t extent, const shape& of) override {
+    if (of.sort == shape_sort::wrapper) {
+      open_.back().since = of.count;
+      of.unfold(archive_, value);
+      open_.back().since = 0;
+      return;
+    }
+    note_own_bytes();
+    auto name = name_of(value, extent, of);
+    if (open_.back().made.sort == shape_sort::record
+        && open_.back().made.parts.size() >= parts_max) {
+      open_.back().made.has_own_load = true;
+      return;
+    }
+    const bool is_cut = open_.size() >= levels_max || encloses_itself(of);
+    open_.push_back({{is_cut ? shape_sort::opaque : of.sort, std::move(name)}, &of, value, extent});
+    try {
+      if (!is_cut)
+        unfold(open_.back());
+    } catch (...) { // a snapshot reports that
+      open_.back().made = {.name = open_.back().made.name};
+      static_cast<void>(archive_.flush());
+    }
+    close();
+  }
+
+  void excuse(std::span<const void* const> fields) override {
+    for (const auto* one : fields)
+      open_.back().covered.insert(field_at(one));
+  }
+
+private:
+  /// A record with more parts passes them in a loop.
+  static constexpr std::size_t parts_max = 256;
+
+  struct level {
+    layout_node made = {};
+    const shape* of = nullptr; ///< null: a list of the writer
+    const void* value = nullptr;
+    std::size_t extent = 0;
+    std::vector<std::string> names = {}; ///< of the declared fields
+    std::set<std::size_t> covered = {};  ///< positions in `names`
+    std::size_t since = 0; ///< the version of the next parts, if they are added fields
+    std::map<std::size_t, std::size_t> counts = {}; ///< of the parts, by `since`
+    bool has_other_data = false;                    ///< it writes temporaries or bare bytes
+  };
+
+  [[nodiscard]] static bool is_empty_place(const layout_node& one) {
+    return one.sort == shape_sort::opaque && one.name.empty();
+  }
+
+  [[nodiscard]] bool encloses_itself(const shape& of) const {
+    return of.sort == shape_sort::record && std::ranges::any_of(open_, [&](const level& one) {
+             return one.of && one.of->type && *one.of->type == *of.type;
+           });
+  }
+
+  /// A traced value writes nothing, so all bytes belong to the innermost level itself.
+  void note_own_bytes() {
+    if (!archive_.flush().empty())
+      open_.back().has_other_data = open_.back().made.has_own_load = true;
+  }
+
+  /// Returns the position of the declared field around `address`, or their number.
+  [[nodiscard]] std::size_t field_at(const void* address) const {
+    const auto& in = open_.back();
+    const auto places = in.of->declared.places;
+    const auto found = std::ranges::find_if(places, [&](const field_place& one) {
+      return offset_in(in.value, address) - offset_in(in.of->declared.object, one.address)
+             < one.size;
+    });
+    return static_cast<std::size_t>(found - places.begin());
+  }
+
+  /// Returns the name of a value within the innermost level, and notes that it is stored.
+  [[nodiscard]] std::string name_of(const void* value, std::size_t extent, const shape& of) {
+    auto& in = open_.back();
+    if (in.of && in.made.sort == shape_sort::choice)
+      return of.is_foreign ? plain_name(*of.type) : "";
+    if (!in.of || !in.of->is_foreign)
+      return {};
+    if (offset_in(in.value, value) >= in.extent)
+      in.has_other_data = in.made.has_own_load = true;
+    const auto position = field_at(value);
+    in.covered.insert(position);
+    if (in.of->is_plain && position < in.names.size() && in.names.size() > 1)
+      positions_[understudy::detail::readable_name(*in.of->type) + "::" + in.names[position]]
+          = ++in.counts[in.since];
+    return position < in.names.size() && in.of->declared.places[position].size == extent
+               ? in.names[position]
+               : "";
+  }
+
+  void unfold(level& own) {
+    const auto& of = *own.of;
+    if (of.declared.spelling)
+      own.names = names_in(of.declared.spelling);
+    own.made.type = type_name(of);
+    own.made.has_own_load = of.has_own_load;
+    const bool is_number = of.sort == shape_sort::integer || of.sort == shape_sort::real;
+    own.made.size = static_cast<std::uint32_t>(is_number ? own.extent : of.count);
+    if (is_number)
+      return add_enumerators(own);
+    if (of.unfold)
+      of.unfold(archive_, own.value);
+    note_own_bytes();
+    for (std::size_t i = 0; i < own.names.size() && !own.has_other_data; ++i)
+      if (!own.covered.contains(i) && of.declared.places[i].size > 0)
+        omitted_.insert(understudy::detail::readable_name(*of.type)
+                        + ": serialize leaves out the field `" + own.names[i] + '`');
+  }
+
+  /// The types of libraries have no name, because that can differ between their releases.
+  [[nodiscard]] static std::string type_name(const shape& of) {
+    if (!of.type)
+      return {};
+    if (of.is_foreign)
+      return plain_name(*of.type);
+    auto name = understudy::detail::readable_name(*of.type);
+    return of.sort != shape_sort::record || name.starts_with("std::chrono::duration") ? name : "";
+  }
+
+  static void add_enumerators(level& own) {
+    for (std::size_t number = 0; number < own.names.size(); ++number) {
+      if (own.names[number].empty())
+        continue;
+      output_archive code;
+      own.of->unfold(code, &number);
+      own.made.has_own_load = own.made.has_own_load || code.size() != own.extent;
+      own.made.parts.push_back(
+          {.name = own.names[number], .type = std::string{code.take().text()}});
+    }
+  }
+
+  bool all_fields_;
+  output_archive archive_;
+  std::list<level> open_;
+  std::set<std::string> omitted_;
+  std::map<std::string, std::size_t> positions_;
+};
+
+} // namespace understudy::wire::detail

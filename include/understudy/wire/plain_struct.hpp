@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Stores a struct without a `serialize` as `archive(all fields)` would.
+///
+/// \code
+///   struct item {
+///     int count = 0;
+///     std::string supplier;
+///     using added = understudy::added_fields<2, &item::supplier>;
+///   };
+/// \endcode
+
+#include <understudy/wire/added_in.hpp>
+#include <understudy/wire/spelling.hpp>
+
+#include <cereal/cereal.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <type_traits>
+#include <utility>
+
+namespace understudy {
+
+/// Marks fields of a struct without a `serialize`, as `added_in` does. Each version precedes its
+/// fields: `using added = added_fields<2, &item::supplier, &item::price, 3, &item::note>`.
+template <std::uint32_t Version, auto... Fields> struct added_fields {
+  static_assert(Version >= 2, "the first version is 1, so added fields begin with version 2");
+
+  /// Internal: returns the version of the field at `address` within `whole`.
+  [[nodiscard]] static constexpr std::uint32_t version_at(const auto& whole, const void* address) {
+    std::uint32_t version = Version;
+    const auto is_there = [&]<class Mark>(Mark one) {
+      if constexpr (std::is_member_object_pointer_v<Mark>) {
+        return __builtin_addressof(whole.*one) == address;
+      } else {
+        version = static_cast<std::uint32_t>(one);
+        return false;
+      }
+    };
+    return (is_there(Fields) || ...) ? version : 1;
+  }
+};
+
+namespace wire {
+
+class input_archive;
+class output_archive;
+
+namespace detail {
+
+/// An application's aggregate with data, for which cereal finds no function.
+template <class T>
+concept plain_struct = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_empty_v<T>
+                       && cereal::traits::detail::count_output_serializers<std::remove_const_t<T>,
+                                                                           output_archive>::value
+                              == 0
+                       && cereal::traits::detail::count_input_serializers<std::remove_const_t<T>,
+                                                                          input_archive>::value
+                              == 0
+                       && is_application_type<std::remove_const_t<T>>();
+
+template <class T>
+concept marks_added_fields = requires(const T& whole) { T::added::version_at(whole, nullptr); };
+
+template <class T, std::size_t Position> void pass_field(auto& archive, auto& field) {
+  constexpr auto since = T::added::version_at(specimen<T>.value, field_places<T>[Position].address);
+  if constexpr (since == 1)
+    archive(field);
+  else
+    archive(added_in<since>(field));
+}
+
+template <class T, std::size_t... Positions>
+void pass_marked(auto& archive, T& whole, std::index_sequence<Positions...>) {
+  const auto pass = [&](auto&... fields) { (pass_field<T, Positions>(archive, fields), ...); };
+  binder<sizeof...(Positions)>::unpack(whole, pass);
+}
+
+/// Fails to compile, once for each type, unless the fields of a `plain_struct` can be read.
+template <class T> struct readable_fields {
+  static_assert(binds_fields<T>, "this struct needs a serialize, because it has a base, a union, a "
+                                 "bit-field, a reference or more than 32 fields");
+};
+
+/// Does the work of a `serialize` for a `plain_struct`.
+template <class T> void pass_fields([[maybe_unused]] auto& archive, [[maybe_unused]] T& whole) {
+  if constexpr (!binds_fields<T>)
+    static_cast<void>(sizeof(readable_fields<T>));
+  else if constexpr (marks_added_fields<T>)
+    pass_marked(archive, whole, std::make_index_sequence<count_fields<T>()>{});
+  else
+    binder<count_fields<T>()>::unpack(whole, archive);
+}
+
+} // namespace detail
+} // namespace wire
+} // namespace understudy

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lets an `output_archive` show its values to a tracer, in place of writing them.
+///
+/// A node records the layout of any state machine this way. wire/describe.hpp cannot do that,
+/// because it passes another archive to each `serialize`, and not every program compiles with it.
+
+#include <understudy/core/bytes.hpp>
+#include <understudy/wire/not_stored.hpp>
+#include <understudy/wire/plain_struct.hpp>
+#include <understudy/wire/spelling.hpp>
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <type_traits>
+#include <typeinfo>
+#include <variant>
+
+namespace understudy::wire::detail {
+
+/// Clusters store these numbers.
+enum class shape_sort : std::uint8_t {
+  opaque = 0,
+  integer = 1,
+  real = 2,
+  record = 3,
+  list = 4,
+  optional = 5,
+  array = 6,
+  choice = 7,  ///< alternatives, requests or members, which have their positions as numbers
+  wrapper = 8, ///< stands for its parts, and is never stored
+};
+
+/// The facts that the compiler knows about a type.
+struct shape {
+  shape_sort sort = shape_sort::opaque;
+  /// Passes the parts of `value` to the archive, or new values of their types. For an enum, it
+  /// writes the enumerator whose number is the `std::size_t` at `value`.
+  void (*unfold)(output_archive& to, const void* value) = nullptr;
+  std::size_t count = 0; ///< the elements of an array, or the version of added fields
+  const std::type_info* type = nullptr; ///< of a record or a number
+  declared_fields declared = {};        ///< for an enum, only the `spelling` of its values
+  bool is_foreign = false;              ///< the application has declared the record
+  bool has_own_load = false;
+  bool is_plain = false;
+};
+
+class tracer {
+public:
+  /// `extent` is the size of the value in memory.
+  virtual void visit(const void* value, std::size_t extent, const shape& of) = 0;
+  /// Takes the addresses of the fields in `not_stored`.
+  virtual void excuse(std::span<const void* const> fields) = 0;
+
+protected:
+  ~tracer() = default;
+};
+
+template <class T, class Archive = output_archive>
+void unfold_value(Archive& to, const void* value) {
+  to.write_value(*static_cast<const T*>(value));
+}
+
+template <class T, class Archive = output_archive>
+void unfold_first(Archive& to, const void* value) {
+  to((*static_cast<const T*>(value))[0]);
+}
+
+template <class T, class Archive = output_archive>
+void unfold_enum(Archive& to, const void* number) {
+  to.write_value(static_cast<T>(*static_cast<const std::size_t*>(number)));
+}
+
+template <class Archive, class... Ts> void unfold_types(Archive& to, const void*) {
+  to(Ts()...);
+}
+
+template <class... Ts> consteval shape shape_with(shape_sort sort) {
+  if constexpr (((std::is_default_constructible_v<Ts> && !std::is_array_v<Ts>
+                  && (std::is_empty_v<Ts> || plain_struct<Ts>
+                      || cereal::traits::is_output_serializable<Ts, output_archive>::value))
+                 && ...))
+    return {sort, unfold_types<output_archive, Ts...>};
+  else
+    return {};
+}
+
+template <class T> consteval shape record_shape() {
+  shape made{.sort = shape_sort::record, .unfold = unfold_value<T>, .type = &typeid(T)};
+  if constexpr (is_application_type<T>()) {
+    static_assert(plain_struct<T> || !marks_added_fields<T>,
+                  "a struct with a serialize marks its fields with added_in: remove `added`");
+    made.is_foreign = true;
+    made.is_plain = plain_struct<T>;
+    made.has_own_load = !plain_struct<T> && !std::is_empty_v<T>
+                        && !cereal::traits::has_member_serialize<T, output_archive>::value
+                        && !cereal::traits::has_non_member_serialize<T, output_archive>::value;
+    if constexpr (binds_fields<T>)
+      made.declared = fields_of<T>;
+  }
+  return made;
+}
+
+template <class T> consteval shape enum_shape() {
+  shape made{shape_sort::integer};
+  if constexpr (requires {
+                  requires is_application_type<T>();
+                  T{named_values_end - 1};
+                }) {
+    made.unfold = unfold_enum<T>;
+    made.declared.spelling = spelled_values<T>(std::make_index_sequence<named_values_end>{});
+  }
+  return made;
+}
+
+template <class T>
+concept known_container
+    = (requires { typename T::allocator_type; } || requires { typename T::key_compare; }) && !is_application_type<T>();
+
+template <class T> consteval shape general_shape() {
+  if constexpr (std::is_enum_v<T>)
+    return enum_shape<T>();
+  else if constexpr (std::is_arithmetic_v<T>)
+    return {.sort = std::is_integral_v<T> ? shape_sort::integer : shape_sort::real,
+            .type = &typeid(T)};
+  else if constexpr (std::is_array_v<T>)
+    return {shape_sort::array, unfold_first<T>, std::extent_v<T>};
+  else if constexpr (!known_container<T>)
+    return record_shape<T>();
+  else if constexpr (requires { typename T::mapped_type; })
+    return shape_with<typename T::key_type, typename T::mapped_type>(shape_sort::list);
+  else
+    return shape_with<typename T::value_type>(shape_sort::list);
+}
+
+template <class T> inline constexpr shape wrapper_shape{shape_sort::wrapper, unfold_value<T>};
+
+template <class T> inline constexpr shape shape_of = general_shape<T>();
+template <>
+inline constexpr shape shape_of<bytes>{shape_sort::list, unfold_types<output_archive, char>};
+template <class T>
+inline constexpr shape shape_of<std::optional<T>> = shape_with<T>(shape_sort::optional);
+template <class... Ts>
+inline constexpr shape shape_of<std::variant<Ts...>> = shape_with<Ts...>(shape_sort::choice);
+template <class T, std::size_t Count>
+  requires(Count > 0)
+inline constexpr shape shape_of<std::array<T, Count>>{shape_sort::array,
+                                                      unfold_first<std::array<T, Count>>, Count};
+template <class T>
+inline constexpr shape shape_of<cereal::NameValuePair<T>> = wrapper_shape<cereal::NameValuePair<T>>;
+template <class T>
+inline constexpr shape shape_of<cereal::base_class<T>> = wrapper_shape<cereal::base_class<T>>;
+template <std::size_t Count>
+inline constexpr shape shape_of<unstored_fields<Count>> = wrapper_shape<unstored_fields<Count>>;
+template <std::uint32_t Version, class... Ts>
+inline constexpr shape shape_of<added_fields<Version, Ts...>>{
+    shape_sort::wrapper, unfold_value<added_fields<Version, Ts...>>, Version};
+
+} // namespace understudy::wire::detail

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Takes the remaining steps of an update, for `nodectl finish-update`.
+
+#include "data_client.hpp"
+#include "json_text.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <ostream>
+#include <sstream>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace nodectl {
+
+/// Each function throws `command_end` if it fails.
+class update_finisher {
+public:
+  update_finisher(const options& told, data_client& service, std::ostream& out)
+      : told_{told}, service_{service}, out_{out} {}
+
+  void run() {
+    const auto steps = open_steps();
+    for (const auto& step : steps)
+      if (step.starts_with("update "))
+        service_.refuse("nothing has changed; first " + step);
+    if (!steps.empty())
+      out_ << "These steps are final. After each, the older builds cannot run in this cluster:\n";
+    for (const auto& step : steps)
+      out_ << "  " << printable(step) << std::endl;
+    for (const auto& step : steps)
+      take(step);
+    out_ << "the update is complete\n";
+  }
+
+private:
+  /// A node lists the steps in their safe order, as commands of nodectl.
+  [[nodiscard]] std::vector<std::string> open_steps() {
+    const auto status = service_.fetch(plain_request("status"));
+    if (status["ready"].text != "true")
+      service_.refuse("the node is not ready, so it may not know all steps: "
+                          + status["why_not_ready"].text,
+                      exit_code::unknown);
+    std::vector<std::string> all;
+    for (const auto& one : status["update_steps"].items)
+      all.push_back(one.text);
+    return all;
+  }
+
+  /// Waits until the node has seen the step, because it refuses the next one before that.
+  void take(const std::string& step) {
+    std::string command, version, option, member;
+    std::istringstream{step} >> command >> version >> option >> member;
+    request what{.method = "POST", .path = "/admin/" + command, .query = {{"version", version}}};
+    if (!member.empty())
+      what.query.emplace_back("member", member);
+    service_.ask(what);
+    out_ << "done: " << printable(step) << std::endl;
+    const auto end = std::chrono::steady_clock::now() + as_duration(told_.timeout);
+    while (std::ranges::count(open_steps(), step) > 0 && std::chrono::steady_clock::now() < end)
+      std::this_thread::sleep_for(std::chrono::milliseconds{20});
+  }
+
+  const options& told_;
+  data_client& service_;
+  std::ostream& out_;
+};
+
+} // namespace nodectl
