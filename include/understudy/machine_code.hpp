@@ -299,7 +299,7 @@ void machine_code<M>::list_types([[maybe_unused]] const M& machine, wire::detail
   list_requests(typename M::commands{}, to, version);
   list_requests(typename queries_of<M>::type{}, to, version);
   if constexpr (!holds_foreign_fields<M> && !combined_machine<M>)
-    to.add(machine);
+    to.add_stored(machine);
 }
 
 template <class M>

@@ -146,6 +146,7 @@ struct unsendable {
     using reply = int;
     std::shared_ptr<int> what;
     int* raw = nullptr;
+    hold() = default; // only an aggregate needs no `serialize`
   };
   using commands = understudy::commands<hold>;
   int apply(const hold&) { return 0; }
@@ -202,6 +203,7 @@ struct not_copyable : least {
 static_assert(!writes_snapshots<not_copyable> && !state_machine<not_copyable>);
 
 struct not_serializable : least {
+  not_serializable() = default;
   int state = 0;
 };
 static_assert(!writes_snapshots<not_serializable> && applies_commands<not_serializable>);

@@ -67,6 +67,13 @@ struct with_union {
   template <class Archive> void serialize(Archive& archive) { archive(is_real, whole); }
 };
 
+struct with_bits {
+  volatile int seen = 0;
+  int flags : 3 = 0;
+  char mark = 'x';
+  template <class Archive> void serialize(Archive& archive) { archive(mark); }
+};
+
 } // namespace
 
 TEST_CASE("a plain struct has the bytes of a serialize with all its fields, in each version") {
@@ -91,6 +98,7 @@ TEST_CASE("a plain struct can be the base or a field of a type with a serialize"
 TEST_CASE("a struct with a function for cereal keeps its bytes") {
   CHECK(wire::encode(reversed{'a', 'b'}).text() == "ba");
   CHECK(wire::encode(with_union{}).size() == 5);
+  CHECK(wire::encode(with_bits{}).text() == "x");
 }
 
 } // namespace plain_struct_test

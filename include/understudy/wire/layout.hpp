@@ -31,10 +31,10 @@ struct build_types {
   [[nodiscard]] recorded_layout layout_in(std::uint32_t version) const;
 
   /// Fails with `version_unsupported` if this build would misread the data. Otherwise returns a
-  /// warning about the other differences, or an empty text. With `may_be_older`, the build may lack
-  /// fields.
+  /// warning about the other differences, or an empty text. It ignores the fields that versions
+  /// after `known` have added.
   [[nodiscard]] expected<std::string> check(const recorded_layout& stored,
-                                            bool may_be_older = false) const;
+                                            std::uint32_t known = UINT32_MAX) const;
 
   /// Returns a warning for each field that a `serialize` leaves out without `not_stored`.
   [[nodiscard]] std::vector<std::string> omitted_fields() const;

@@ -20,10 +20,7 @@ namespace understudy::wire::detail {
 
 class layout_comparison {
 public:
-  layout_comparison(const layout_node& before, const layout_node& now, bool may_be_older)
-      : may_be_older_{may_be_older} {
-    compare(before, now, {});
-  }
+  layout_comparison(const layout_node& before, const layout_node& now) { compare(before, now, {}); }
 
   std::set<std::string> proofs;
   std::set<std::string> doubts;
@@ -102,8 +99,9 @@ private:
       return compare_alike(before, now, std::move(at));
     if (is_group(before) || is_group(now))
       return compare_fields(flattened({{"", &before}}), flattened({{"", &now}}), at);
-    const bool is_known
-        = before.sort == now.sort || (!is_vague({"", &before}) && !is_vague({"", &now}));
+    const bool one_has_length = std::minmax({before.sort, now.sort}) == std::pair{list, array};
+    const bool is_known = before.sort == now.sort || one_has_length
+                          || (!is_vague({"", &before}) && !is_vague({"", &now}));
     note(at.is_strict && is_known, at, "its type has changed");
   }
 
@@ -131,7 +129,21 @@ private:
     }
   }
 
-  void compare_choices(const items& before, const items& now, const place& at) {
+  /// Gives the choices their full names where their names are ambiguous in either list.
+  static void qualify(items& before, items& now) {
+    std::set<std::string> ambiguous;
+    for (const auto* all : {&before, &now})
+      for (const auto& one : *all)
+        if (position_of(one.name, *all) == all->size())
+          ambiguous.insert(one.name);
+    for (auto* all : {&before, &now})
+      for (auto& one : *all)
+        if (ambiguous.contains(one.name))
+          one.name = one.node->full_name;
+  }
+
+  void compare_choices(items before, items now, const place& at) {
+    qualify(before, now);
     if (has_moved(before, now, true, at))
       return;
     if (before.size() != now.size())
@@ -148,9 +160,7 @@ private:
       now = flattened(now);
     }
     if (before.size() != now.size())
-      note_count(at.is_strict && !may_be_regrouped(before, now)
-                     && !(may_be_older_ && now.size() < before.size()),
-                 before, now, at);
+      note_count(at.is_strict && !may_be_regrouped(before, now), before, now, at);
     else if (!has_moved(before, now, at.is_strict, at))
       compare_each(before, now, at);
   }
@@ -194,12 +204,12 @@ private:
       const auto& name = now[i].name;
       if (before[i].name != name && !before[i].name.empty() && !name.empty())
         note(false, at, '`' + before[i].name + "` is now `" + name + '`');
-      compare(*before[i].node, *now[i].node,
-              {at.type, name.empty() ? at.field : name, at.is_strict});
+      const place within{at.type, name.empty() ? at.field : name, at.is_strict};
+      if (before[i].node->since != now[i].node->since)
+        note(at.is_strict && before[i].name == name, within, "the version in its mark has changed");
+      compare(*before[i].node, *now[i].node, within);
     }
   }
-
-  bool may_be_older_;
 };
 
 } // namespace understudy::wire::detail

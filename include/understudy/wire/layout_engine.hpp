@@ -33,9 +33,15 @@ inline void trace_types(const build_types& of, std::uint32_t version, layout_tra
 /// Makes all types below `levels` opaque.
 inline void cut_layout(layout_node& whole, std::size_t levels) {
   if (levels == 0 && !whole.parts.empty())
-    whole = {.name = whole.name};
+    whole = {.name = whole.name, .since = whole.since};
   for (auto& one : whole.parts)
     cut_layout(one, levels - 1);
+}
+
+inline void drop_fields_after(std::uint32_t version, layout_node& whole) {
+  std::erase_if(whole.parts, [&](const layout_node& one) { return one.since > version; });
+  for (auto& one : whole.parts)
+    drop_fields_after(version, one);
 }
 
 [[nodiscard]] inline std::string first_lines(const std::set<std::string>& lines) {
@@ -62,21 +68,22 @@ UNDERSTUDY_SEAM recorded_layout build_types::layout_in(std::uint32_t version) co
 }
 
 UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& stored,
-                                                         bool may_be_older) const {
+                                                         std::uint32_t known) const {
   if (stored.version == 0 || !list)
     return {};
   const auto own = layout_in(stored.version);
   if (own == stored)
     return {};
-  const auto decoded = [](const bytes& types) {
+  const auto decoded = [known](const bytes& types) {
     layout_node all;
     const auto good = read_all(types.view(), "layout", [&](input_archive& from) {
       from.allow_depth(layout_depth_max);
       from(all);
     });
+    drop_fields_after(known, all);
     return good ? all : layout_node{};
   };
-  layout_comparison found{decoded(stored.types), decoded(own.types), may_be_older};
+  layout_comparison found{decoded(stored.types), decoded(own.types)};
   const auto version = "version " + std::to_string(stored.version);
   if (!found.proofs.empty() && !overrides)
     return fail(

@@ -16,14 +16,16 @@ namespace understudy::wire::detail {
 /// One type at its place in another type. Clusters store these bytes.
 struct layout_node {
   shape_sort sort = shape_sort::opaque;
-  std::string name = {};     ///< of the field, alternative, request or enumerator; may be empty
-  std::string type = {};     ///< the name of a record or a number, or the bytes of an enumerator
-  std::uint32_t size = 0;    ///< bytes of a number, or elements of an array
-  bool has_own_load = false; ///< the type may read other bytes than it writes
+  std::string name = {};      ///< of the field, alternative, request or enumerator; may be empty
+  std::string type = {};      ///< the name of a record or a number, or the bytes of an enumerator
+  std::uint32_t size = 0;     ///< bytes of a number, or elements of an array
+  bool has_own_load = false;  ///< the type may read other bytes than it writes
+  std::uint32_t since = 0;    ///< the version that has added this field, if it has a mark
+  std::string full_name = {}; ///< of an alternative or a request, with its scopes and arguments
   std::vector<layout_node> parts = {};
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(sort, name, type, size, has_own_load, parts);
+    archive(sort, name, type, size, has_own_load, since, full_name, parts);
   }
 };
 
@@ -39,11 +41,19 @@ public:
   template <class T> void add(const T& value) {
     visit(__builtin_addressof(value), sizeof(T), shape_of<T>);
   }
+  /// Adds a value that the application really stores, in contrast to a new value of its type.
+  template <class T> void add_stored(const T& value) {
+    is_stored_ = true;
+    add(value);
+    is_stored_ = false;
+  }
   /// Leaves one position of a list empty.
   void skip() { visit(nullptr, 0, {}); }
 
 protected:
   ~layout_writer() = default;
+
+  bool is_stored_ = false;
 };
 
 /// Writes the types that exist in `version`.

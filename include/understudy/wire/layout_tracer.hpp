@@ -42,7 +42,9 @@ public:
   }
 
   void open(const std::type_info* type) override {
-    open_.push_back({{shape_sort::choice, type ? plain_name(*type) : ""}});
+    open_.push_back({{shape_sort::choice}});
+    if (type)
+      name_after(*type);
   }
 
   void close() override {
@@ -51,25 +53,31 @@ public:
     while (done.sort == shape_sort::choice && !done.parts.empty()
            && is_empty_place(done.parts.back()))
       done.parts.pop_back();
+    done.since = static_cast<std::uint32_t>(open_.back().since);
     open_.back().made.parts.push_back(std::move(done));
   }
 
   void visit(const void* value, std::size_t extent, const shape& of) override {
     if (of.sort == shape_sort::wrapper) {
-      open_.back().since = of.count;
+      const auto outer = open_.back().since;
+      open_.back().since = std::max(outer, of.count);
       of.unfold(archive_, value);
-      open_.back().since = 0;
+      open_.back().since = outer;
       return;
     }
     note_own_bytes();
-    auto name = name_of(value, extent, of);
+    auto name = name_of(value, extent);
     if (open_.back().made.sort == shape_sort::record
         && open_.back().made.parts.size() >= parts_max) {
       open_.back().made.has_own_load = true;
       return;
     }
-    const bool is_cut = open_.size() >= levels_max || encloses_itself(of);
+    const bool is_alternative = open_.back().of && open_.back().made.sort == shape_sort::choice;
+    const bool is_cut = open_.size() >= levels_max || encloses_itself(of)
+                        || (of.may_have_invariants && is_invented());
     open_.push_back({{is_cut ? shape_sort::opaque : of.sort, std::move(name)}, &of, value, extent});
+    if (is_alternative && of.is_foreign)
+      name_after(*of.type);
     try {
       if (!is_cut)
         unfold(open_.back());
@@ -111,6 +119,18 @@ private:
            });
   }
 
+  void name_after(const std::type_info& type) {
+    open_.back().made.name = plain_name(type);
+    open_.back().made.full_name = understudy::detail::readable_name(type);
+  }
+
+  /// Returns true if the next value exists only to show its type, as the element of a list does.
+  [[nodiscard]] bool is_invented() const {
+    return !is_stored_ || std::ranges::any_of(open_, [](const level& one) {
+      return one.of && one.of->sort != shape_sort::record && one.of->sort != shape_sort::array;
+    });
+  }
+
   /// A traced value writes nothing, so all bytes belong to the innermost level itself.
   void note_own_bytes() {
     if (!archive_.flush().empty())
@@ -129,10 +149,8 @@ private:
   }
 
   /// Returns the name of a value within the innermost level, and notes that it is stored.
-  [[nodiscard]] std::string name_of(const void* value, std::size_t extent, const shape& of) {
+  [[nodiscard]] std::string name_of(const void* value, std::size_t extent) {
     auto& in = open_.back();
-    if (in.of && in.made.sort == shape_sort::choice)
-      return of.is_foreign ? plain_name(*of.type) : "";
     if (!in.of || !in.of->is_foreign)
       return {};
     if (offset_in(in.value, value) >= in.extent)

@@ -81,8 +81,9 @@ void pass_marked(auto& archive, T& whole, std::index_sequence<Positions...>) {
 
 /// Fails to compile, once for each type, unless the fields of a `plain_struct` can be read.
 template <class T> struct readable_fields {
-  static_assert(binds_fields<T>, "this struct needs a serialize, because it has a base, a union, a "
-                                 "bit-field, a reference or more than 32 fields");
+  static_assert(binds_fields<T>,
+                "this struct needs a serialize, because it has a base, an anonymous member, a "
+                "bit-field, a reference or more than 32 fields");
 };
 
 /// Does the work of a `serialize` for a `plain_struct`.

@@ -48,6 +48,7 @@ struct shape {
   bool is_foreign = false;              ///< the application has declared the record
   bool has_own_load = false;
   bool is_plain = false;
+  bool may_have_invariants = false; ///< its `save` may crash on a value that no `load` has filled
 };
 
 class tracer {
@@ -90,6 +91,19 @@ template <class... Ts> consteval shape shape_with(shape_sort sort) {
     return {};
 }
 
+template <class T>
+concept pointer_like = !std::is_array_v<T> && requires(T& one) { *one; };
+
+/// Returns true if `T` has pointers or optional values, or if its fields are unknown.
+template <class T> consteval bool may_have_pointers() {
+  [[maybe_unused]] const auto find
+      = []<class... Ts>(Ts&...) { return std::bool_constant<(pointer_like<Ts> || ...)>{}; };
+  if constexpr (binds_fields<T>)
+    return decltype(binder<count_fields<T>()>::unpack(specimen<T>.value, find))::value;
+  else
+    return true;
+}
+
 template <class T> consteval shape record_shape() {
   shape made{.sort = shape_sort::record, .unfold = unfold_value<T>, .type = &typeid(T)};
   if constexpr (is_application_type<T>()) {
@@ -97,9 +111,12 @@ template <class T> consteval shape record_shape() {
                   "a struct with a serialize marks its fields with added_in: remove `added`");
     made.is_foreign = true;
     made.is_plain = plain_struct<T>;
-    made.has_own_load = !plain_struct<T> && !std::is_empty_v<T>
-                        && !cereal::traits::has_member_serialize<T, output_archive>::value
-                        && !cereal::traits::has_non_member_serialize<T, output_archive>::value;
+    if constexpr (!plain_struct<T> && !std::is_empty_v<T>
+                  && !cereal::traits::has_member_serialize<T, output_archive>::value
+                  && !cereal::traits::has_non_member_serialize<T, output_archive>::value) {
+      made.has_own_load = true;
+      made.may_have_invariants = may_have_pointers<T>();
+    }
     if constexpr (binds_fields<T>)
       made.declared = fields_of<T>;
   }
@@ -108,10 +125,7 @@ template <class T> consteval shape record_shape() {
 
 template <class T> consteval shape enum_shape() {
   shape made{shape_sort::integer};
-  if constexpr (requires {
-                  requires is_application_type<T>();
-                  T{named_values_end - 1};
-                }) {
+  if constexpr (is_application_type<T>() && spells_values<T>) {
     made.unfold = unfold_enum<T>;
     made.declared.spelling = spelled_values<T>(std::make_index_sequence<named_values_end>{});
   }

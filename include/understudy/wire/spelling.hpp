@@ -29,10 +29,24 @@ template <auto... Arguments> consteval const char* spelled() {
   return __PRETTY_FUNCTION__;
 }
 
+// An enum without a fixed type has a smaller range than that of the named values.
+#ifdef __clang__
+#pragma clang diagnostic push
+#pragma clang diagnostic ignored "-Wunknown-warning-option"
+#pragma clang diagnostic ignored "-Wenum-constexpr-conversion"
+#endif
+template <class Enum>
+concept spells_values = requires {
+  spelled<__builtin_bit_cast(Enum, std::underlying_type_t<Enum>{named_values_end - 1})>();
+};
+
 template <class Enum, std::size_t... I>
 consteval const char* spelled_values(std::index_sequence<I...>) {
-  return spelled<static_cast<Enum>(I)...>();
+  return spelled<__builtin_bit_cast(Enum, static_cast<std::underlying_type_t<Enum>>(I))...>();
 }
+#ifdef __clang__
+#pragma clang diagnostic pop
+#endif
 
 template <class T> consteval bool is_standard_type() {
   return std::string_view{__PRETTY_FUNCTION__}.find("T = std::") != std::string_view::npos;
@@ -149,8 +163,9 @@ struct field_place {
 };
 
 template <class... Fields> constexpr auto places(const Fields&... fields) {
-  return std::array{
-      field_place{std::is_empty_v<Fields> ? 0 : sizeof(Fields), __builtin_addressof(fields)}...};
+  return std::array{field_place{
+      std::is_empty_v<Fields> ? 0 : sizeof(Fields),
+      const_cast<const std::remove_volatile_t<Fields>*>(__builtin_addressof(fields))}...};
 }
 
 template <std::size_t Count> struct binder;
@@ -161,9 +176,9 @@ template <std::size_t Count> struct binder;
       const auto& [__VA_ARGS__] = specimen<T>.value;                                               \
       return places(__VA_ARGS__);                                                                  \
     }                                                                                              \
-    static void unpack(auto& whole, auto& use) {                                                   \
+    static decltype(auto) unpack(auto& whole, auto& use) {                                         \
       auto& [__VA_ARGS__] = whole;                                                                 \
-      use(__VA_ARGS__);                                                                            \
+      return use(__VA_ARGS__);                                                                     \
     }                                                                                              \
   };
 // clang-format off
@@ -220,17 +235,29 @@ consteval const char* spelled_fields(std::index_sequence<I...>) {
   return spelled<field_places<T>[I]...>();
 }
 
-/// Initializes any field except a union.
-struct any_but_union {
-  std::size_t position;
-  template <class T> operator T() const&& { __builtin_unreachable(); }
+/// Returns true for a class or union without a name. The last two spellings are those of g++.
+template <class T> consteval bool is_unnamed() {
+  const std::string_view name{__PRETTY_FUNCTION__};
+  return name.ends_with(")]") || name.ends_with("<unnamed struct>]")
+         || name.ends_with("<unnamed union>]");
+}
+
+/// Initializes any field whose type has a name. With a deleted conversion in place of the private
+/// one, clang would initialize the first member of such a field.
+class any_named {
   template <class T>
-    requires std::is_union_v<T>
-  operator T() const&& = delete;
+    requires((std::is_class_v<T> || std::is_union_v<T>) && is_unnamed<T>())
+  operator T() const&& {
+    __builtin_unreachable();
+  }
+
+public:
+  template <class T> operator T() const&& { __builtin_unreachable(); }
+  std::size_t position;
 };
 
-template <class T, std::size_t... I> consteval bool lacks_unions(std::index_sequence<I...>) {
-  return requires { T{any_but_union{I}...}; };
+template <class T, std::size_t... I> consteval bool has_named_types(std::index_sequence<I...>) {
+  return requires { T{any_named{I}...}; };
 }
 
 template <class T> consteval std::size_t count_initializers() {
@@ -240,11 +267,11 @@ template <class T> consteval std::size_t count_initializers() {
     return most_initializers<T, 0, named_elements_max>();
 }
 
-/// `names_fields` for any type. A structured binding fails to compile with an anonymous union.
+/// `names_fields` for any type. A structured binding fails to compile with an anonymous member.
 template <class T>
 concept binds_fields
     = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_empty_v<T> && !derived_aggregate<T>
-      && lacks_unions<T>(std::make_index_sequence<count_initializers<T>()>{}) && names_fields<T>;
+      && has_named_types<T>(std::make_index_sequence<count_initializers<T>()>{}) && names_fields<T>;
 
 /// The fields that an aggregate declares.
 struct declared_fields {

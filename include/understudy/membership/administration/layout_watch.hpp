@@ -10,7 +10,9 @@
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/layout_votes.hpp>
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -22,11 +24,14 @@ public:
   void pump(const monitor_options& options, monitor_context s, admin_sender& requests) {
     if (!options.types.list)
       return;
-    if (!std::exchange(has_begun_, true))
+    if (!began_) {
+      began_ = s.now;
       for (auto& line : options.types.omitted_fields())
         warn(std::move(line), s);
+    }
     compare(options, s);
-    if (!has_to_vote(options, *s.view.committed.content)
+    if (awaits_founders(options, *began_ + founders_timeout, s)
+        || !has_to_vote(options, *s.view.committed.content)
         || s.view.committed.content->layout.digest != compared_)
       return order_.withdraw(requests);
     const declare_versions vote{
@@ -36,6 +41,19 @@ public:
   }
 
 private:
+  /// Time after which a cluster with fewer than `expect` members records its first layout.
+  static constexpr interval founders_timeout = std::chrono::minutes{1};
+
+  /// Of the nodes with `expect`, one is the only member at first. It may have the bad build.
+  [[nodiscard]] static bool awaits_founders(const monitor_options& options, instant until,
+                                            monitor_context& s) {
+    const auto& in = *s.view.committed.content;
+    if (in.layout.version > 0 || in.members.size() >= options.expect || s.now >= until)
+      return false;
+    s.out.wake(until);
+    return true;
+  }
+
   static void warn(std::string text, monitor_context& s) {
     s.out.tell(node_event{.what = node_event::kind::types_doubtful, .detail = std::move(text)});
   }
@@ -68,7 +86,7 @@ private:
     return vote != own_.digest || all_vote_for(in, own_);
   }
 
-  bool has_begun_ = false;
+  std::optional<instant> began_;
   std::uint64_t compared_ = 0; ///< the digest of the last layout that was compared
   recorded_layout own_;
   own_order order_;

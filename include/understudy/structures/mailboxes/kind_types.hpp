@@ -25,7 +25,7 @@ struct kind_types {
     const auto found = recorded.find(name);
     if (found == recorded.end())
       return {};
-    const auto doubt = types.check(found->second, found->second.version > known);
+    const auto doubt = types.check(found->second, known);
     if (!doubt)
       return fail(doubt.error().code, "kind " + name + ": " + doubt.error().detail);
     return doubt->empty() ? "" : "kind " + name + ": " + *doubt;

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/wire/codec.hpp>
+#include <understudy/wire/layout.hpp>
+
+#include <doctest/doctest.h>
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace layout_test {
+
+using namespace understudy;
+
+namespace {
+
+template <class T> wire::detail::build_types build() {
+  return {[](wire::detail::layout_writer& to, std::uint32_t version) {
+    to.select({version});
+    to.add_stored(T{});
+  }};
+}
+
+/// Returns true if a build with `Now` is refused for `reason`, by the data of version 2.
+template <class Before, class Now>
+bool is_refused(const std::string& reason = "", std::uint32_t known = 2) {
+  const auto found = build<Now>().check(build<Before>().layout_in(2), known);
+  return !found && found.error().detail.find(reason) != std::string::npos;
+}
+
+struct deposit {
+  struct request {};
+};
+struct withdraw {
+  struct request {};
+};
+
+struct first {
+  enum color { red, green }; // NOLINT(performance-enum-size)
+};
+struct second {
+  enum color { green, red }; // NOLINT(performance-enum-size)
+};
+
+struct marked {
+  int count = 0;
+  int price = 0;
+  int tax = 0;
+  using added = added_fields<2, &marked::tax>;
+};
+struct unmarked {
+  int count = 0;
+  int price = 0;
+  int tax = 0;
+};
+struct older {
+  int count = 0;
+  int price = 0;
+};
+struct shorter {
+  int count = 0;
+};
+
+struct shared_text {
+  std::shared_ptr<std::string> text;
+  template <class Archive> void save(Archive& archive) const { archive(std::string{*text}); }
+  template <class Archive> void load(Archive& archive) {
+    archive(*(text = std::make_shared<std::string>()));
+  }
+};
+
+template <class Item> class ledger {
+public:
+  template <class Archive> void save(Archive& archive) const { archive(items_); }
+  template <class Archive> void load(Archive& archive) { archive(items_); }
+
+private:
+  std::vector<Item> items_;
+};
+
+} // namespace
+
+TEST_CASE("alternatives that differ only in their scope cannot change places") {
+  using both = std::variant<deposit::request, withdraw::request>;
+  CHECK(is_refused<both, std::variant<withdraw::request, deposit::request>>("request` has moved"));
+  CHECK(is_refused<std::variant<withdraw::request>, both>("withdraw::request` has moved"));
+  CHECK_FALSE(is_refused<std::variant<deposit::request>, both>());
+}
+
+TEST_CASE("the values of an enum without a fixed type cannot change places") {
+  CHECK(is_refused<first::color, second::color>("`red` has another number"));
+}
+
+TEST_CASE("an array cannot become a list, and an added field cannot lose its mark") {
+  CHECK(is_refused<std::array<int, 2>, std::vector<int>>("its type has changed"));
+  CHECK(is_refused<marked, unmarked>("tax: the version in its mark"));
+}
+
+TEST_CASE("an older build may lack exactly the fields of later versions") {
+  CHECK_FALSE(is_refused<marked, older>("", 1));
+  CHECK(is_refused<marked, older>("`tax` is missing", 2));
+  CHECK(is_refused<marked, shorter>("`price` is missing", 1));
+}
+
+TEST_CASE("a save that may follow a pointer runs only for values that the state really has") {
+  CHECK_FALSE(is_refused<ledger<shared_text>, ledger<std::string>>());
+  CHECK(is_refused<ledger<first::color>, ledger<second::color>>());
+}
+
+} // namespace layout_test
