@@ -5,7 +5,7 @@
 #include <understudy/service.hpp>
 
 #include <cstdint>
-#include <memory>
+#include <functional>
 #include <optional>
 #include <stop_token>
 #include <string_view>
@@ -15,6 +15,13 @@ namespace hosts_page {
 using namespace std::chrono_literals;
 namespace structures = understudy::structures;
 
+class bank_client {
+public:
+  virtual ~bank_client() = default;
+  /// Returns none if the bank has not replied.
+  virtual std::optional<bool> charge(std::string key, int cents, std::stop_token stop) = 0;
+};
+
 struct invoice {
   static constexpr std::string_view kind_name = "invoice";
   struct pay {
@@ -22,6 +29,18 @@ struct invoice {
     int cents = 0;
   };
   using messages = understudy::commands<pay>;
+  using blocking = understudy::commands<pay>;
+  static structures::kind_options hosting() { return {.threads_max = 32}; }
+
+  caf::result<bool> handle(pay what, const structures::named<invoice>& me, bank_client& bank) {
+    if (const auto charged = bank.charge(me.message_key(), what.cents, me.stop_token()))
+      return is_paid = *charged;
+    if (me.age() < 1min)
+      return me.retry_later(5s);
+    in_doubt = me.message_key(); // the bank may have charged the card
+    return false;
+  }
+
   bool is_paid = false;
   std::string in_doubt;
 };
@@ -37,29 +56,6 @@ UNDERSTUDY_MESSAGES_OF(hosts_page_messages, hosts_page::invoice, hosts_page::cha
 
 namespace hosts_page {
 
-class bank_client {
-public:
-  virtual ~bank_client() = default;
-  /// Returns none if the bank has not replied.
-  virtual std::optional<bool> charge(std::string key, int cents, std::stop_token stop) = 0;
-};
-
-structures::hosted_kind invoices(const std::shared_ptr<bank_client>& bank) {
-  const auto serve = [bank](caf::event_based_actor*, const structures::named<invoice>& me) {
-    const auto on_pay = structures::blocking([=](const invoice::pay& what) -> caf::result<bool> {
-      const auto charged = bank->charge(me.message_key(), what.cents, me.stop_token());
-      if (charged)
-        return me.state().is_paid = *charged;
-      if (me.age() < 1min)
-        return me.retry_later(5s);
-      me.state().in_doubt = me.message_key(); // the bank may have charged the card
-      return false;
-    });
-    return me.behavior(on_pay);
-  };
-  return structures::kind<invoice>(serve, {.threads_max = 32});
-}
-
 caf::result<bool> pay(caf::event_based_actor* self, const structures::named<invoice>& me,
                       const caf::actor& bank, const invoice::pay& what) {
   auto paid = self->make_response_promise<bool>();
@@ -69,8 +65,8 @@ caf::result<bool> pay(caf::event_based_actor* self, const structures::named<invo
   return paid;
 }
 
-void start(understudy::service<structures::mailboxes>& here, const structures::hosted_kind& kind) {
-  here.keep(structures::spawn_host(here.system(), here.node(), {kind}, {.lease = 2s}).value());
+void start(understudy::service<structures::mailboxes>& here, bank_client& bank) {
+  here.host<invoice>({.lease = 2s}, std::ref(bank));
 }
 
 } // namespace hosts_page

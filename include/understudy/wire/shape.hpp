@@ -133,8 +133,11 @@ template <class T> consteval shape enum_shape() {
 }
 
 template <class T>
-concept known_container
-    = (requires { typename T::allocator_type; } || requires { typename T::key_compare; }) && !is_application_type<T>();
+concept has_allocator = requires { typename T::allocator_type; };
+template <class T>
+concept has_ordered_keys = requires { typename T::key_compare; };
+template <class T>
+concept known_container = (has_allocator<T> || has_ordered_keys<T>) && !is_application_type<T>();
 
 template <class T> consteval shape general_shape() {
   if constexpr (std::is_enum_v<T>)
