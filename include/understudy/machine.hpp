@@ -450,7 +450,11 @@ template <class M>
                                              wire::item_order order = {}) {
   const auto answer = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::encode_layered(ask_of(machine, what, at), {version, newest_fields<M>, order});
+      const auto& found = ask_of(machine, what, at);
+      if constexpr (requires { what.lacks_news(found); })
+        if (at.wants_news && what.lacks_news(found))
+          return fail(errc::busy);
+      return wire::encode_layered(found, {version, newest_fields<M>, order});
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }

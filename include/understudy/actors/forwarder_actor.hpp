@@ -200,7 +200,9 @@ private:
   void begin_arrived() {
     const auto keep = [this](outside_call& one) {
       one.slot.in_flight();
-      return local_call{callers_.add(std::move(one.slot)), std::move(one.body), one.deadline};
+      const bool urgent = one.slot.is_urgent();
+      return local_call{callers_.add(std::move(one.slot)), std::move(one.body), one.deadline,
+                        urgent};
     };
     if (!closed_)
       this->template use_in_batch<Component>([&](Component& component, instant now, outbox& out) {

@@ -62,6 +62,10 @@ public:
   /// Returns true if the result goes to a future.
   [[nodiscard]] bool has_future() const { return has_future_; }
 
+  /// Other nodes wait for the command: see `local_call::urgent`.
+  void mark_urgent() { is_urgent_ = true; }
+  [[nodiscard]] bool is_urgent() const { return is_urgent_; }
+
 protected:
   void mark_future() { has_future_ = true; }
 
@@ -104,6 +108,7 @@ private:
     changes_data_ = other.changes_data_;
     in_flight_ = other.in_flight_;
     has_future_ = other.has_future_;
+    is_urgent_ = other.is_urgent_;
   }
 
   void abandon() {
@@ -118,6 +123,7 @@ private:
   bool changes_data_ = false;
   bool in_flight_ = false;
   bool has_future_ = false;
+  bool is_urgent_ = false;
 };
 
 namespace detail {

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <utility>
 
 namespace understudy {
 
@@ -18,9 +19,20 @@ namespace understudy {
 struct read_options {
   enum consistency consistency = consistency::linearizable;
   log_index at_least
-      = {};            ///< for `consistency::session`: the newest `receipt::index` of the caller
-  interval age_max{0}; ///< for `consistency::local`: maximum age of the data; 0: no limit
+      = {};               ///< for `consistency::session`: the newest `receipt::index` of the caller
+  interval age_max{0};    ///< for `consistency::local`: maximum age of the data; 0: no limit
+  bool at_leader = false; ///< for `consistency::linearizable`: the leader runs the query
 };
+
+namespace detail {
+
+[[nodiscard]] inline query query_for(bytes body, const read_options& how) {
+  const bool at_leader = how.at_leader && how.consistency == consistency::linearizable;
+  return {std::move(body), how.consistency, at_leader ? only_at_leader : how.at_least,
+          how.consistency == consistency::local ? how.age_max : interval{0}};
+}
+
+} // namespace detail
 
 /// The metadata of a reply.
 struct receipt {

@@ -33,10 +33,7 @@ UNDERSTUDY_SEAM expected<request_body> query_with(const read_options& how, reque
   auto body = encode_safely(encode);
   if (!body)
     return tl::unexpected<failure>{std::move(body.error())};
-  return query{.body = std::move(*body),
-               .consistency = how.consistency,
-               .at_least = how.at_least,
-               .age_max = how.age_max};
+  return query_for(std::move(*body), how);
 }
 
 UNDERSTUDY_SEAM caf::message_handler member_handler(request_taker& to) {

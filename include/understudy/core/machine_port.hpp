@@ -46,6 +46,7 @@ struct applied_at {
 struct read_at {
   log_index index = {};
   log_time stamp = {};
+  bool wants_news = false; ///< internal: a reply that `lacks_news` becomes the error `busy`
 };
 
 /// The properties of a state machine type that need no instance.

@@ -391,6 +391,11 @@ struct read_ready {
   errc code = errc::none;
 };
 
+/// A query waits for the committed entries up to `through`, so they must skip `commit_delay`.
+struct entries_awaited {
+  log_index through = {};
+};
+
 // -- request forwarder <-> replica ---------------------------------------------------------------
 
 /// The result of the entry at `index`.
@@ -413,6 +418,7 @@ struct ask_replica {
   log_index at_least = {};
   instant until = {};
   bool is_local = false; ///< the caller is in this process, so the reply need not fit into a frame
+  interval quiet_for{0}; ///< maximum time to hold back a reply that `lacks_news`
 };
 
 /// The reply to `ask_replica`, with the index that the replica had applied.
@@ -477,6 +483,7 @@ struct local_call {
   ticket id = {};
   request_body body = {}; ///< a command with no session is given the node's own
   instant deadline = {};
+  bool urgent = false; ///< other nodes wait for the command, so its commit skips `commit_delay`
 };
 
 /// The outcome of a local call.
@@ -575,7 +582,7 @@ struct notice_types
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
                 peer_connected, enter_again, compare_digests, digests_compared, entries_stored,
                 read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later,
-                relay_chosen, keep_fresh, stop_announced> {};
+                relay_chosen, keep_fresh, stop_announced, entries_awaited> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

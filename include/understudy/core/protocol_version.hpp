@@ -45,6 +45,8 @@ inline constexpr std::uint32_t deep_states_since = 8;
 inline constexpr std::uint32_t carried_digests_since = 9;
 /// The first version whose configurations have the layout of the state machine's types.
 inline constexpr std::uint32_t layouts_since = 9;
+/// The first version whose leaders give read indexes. Other members need not know it.
+inline constexpr std::uint32_t read_indexes_since = 9;
 
 /// The first version with `stop_report` and `silence_report`. Other members need not know it.
 inline constexpr std::uint32_t stop_reports_since = 8;

@@ -26,7 +26,16 @@ enum class consistency : std::uint8_t {
   return "linearizable local session";
 }
 
+namespace detail {
+/// As `at_least` of a linearizable query, it makes the leader run the query. Nodes before protocol
+/// version 9 ignore that field, and always do so.
+inline constexpr log_index only_at_leader{UINT64_MAX};
+} // namespace detail
+
 /// A read-only request to the state machine.
+///
+/// With `session`, `age_max` is the time for which a replica may hold back a reply that
+/// `lacks_news` (replica/quiet_queries.hpp). Nodes before protocol version 9 reply at once.
 struct query {
   bytes body = {};
   enum consistency consistency = consistency::linearizable;

@@ -52,6 +52,8 @@ struct call {
   request_number follows = {}; ///< as in `request`
   /// For a command, the result if `settle` finds no effect. For a query, a `machine_stopped`.
   std::shared_ptr<const failure> refusal = nullptr;
+  bool reads_here = false; ///< the newest attempt of a linearizable query is for this node's copy
+  bool urgent = false;     ///< as in `local_call`
 };
 
 /// A closed call whose result is still to be delivered.

@@ -295,6 +295,9 @@ public:
       calls_.find(id)->at = now;
   }
 
+  /// Makes `look_at_due` retry a call at `due`, unless it has ended by then.
+  void retry_at(call& c, instant due) { calls_.schedule(c, std::min(due, c.deadline)); }
+
   /// Retries a paused call immediately.
   void resume(ticket id) {
     if (calls_.find(id)->phase == call_phase::paused)

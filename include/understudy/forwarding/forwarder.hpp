@@ -5,8 +5,9 @@
 /// Takes a node's requests, and serves them or forwards them to the leader (S7).
 ///
 /// Any node takes requests, whatever its role. The leader appends writes to the log, and serves
-/// linearizable reads once it has confirmed its leadership. Every other node forwards both to the
-/// leader and relays the replies. A forwarded request is never forwarded again (C5).
+/// linearizable reads once it has confirmed its leadership. Every other node forwards writes to the
+/// leader, and runs reads on its own copy if it can (local_reads.hpp). A forwarded request is never
+/// forwarded again (C5).
 ///
 /// A node that cannot reach the leader sends its calls to a relay, which forwards them like those
 /// of a client. The relay sends them only to the leader, so a call makes at most this one extra
@@ -27,6 +28,7 @@
 #include <understudy/forwarding/duplicate_filter.hpp>
 #include <understudy/forwarding/fresh_data.hpp>
 #include <understudy/forwarding/leader_finder.hpp>
+#include <understudy/forwarding/local_reads.hpp>
 #include <understudy/forwarding/members_server.hpp>
 #include <understudy/forwarding/own_membership.hpp>
 #include <understudy/forwarding/peer_batches.hpp>
@@ -51,7 +53,7 @@ public:
   using later_peer_messages = type_list<relayed_requests>;
   using notices = type_list<core_view, proposed, read_ready, applied_outcomes, replica_answer,
                             local_call, peer_lost, sent_away, drain_calls>;
-  using later_notices = type_list<relay_chosen>;
+  using later_notices = type_list<relay_chosen, digests_compared>;
 
   forwarder(member_id self, const forwarder_options& options, random_source random,
             node_life life = node_life::first)
@@ -64,7 +66,7 @@ public:
   // -- callers -----------------------------------------------------------------------------------
 
   void on(local_call& m, instant now, outbox& out) {
-    call c{.caller = m.id, .body = std::move(m.body)};
+    call c{.caller = m.id, .body = std::move(m.body), .urgent = m.urgent};
     const auto* written = std::get_if<command>(&c.body);
     c.own = written && !written->session;
     c.offline = written && options_.accept_offline && !finder_.known();
@@ -93,17 +95,17 @@ public:
 
   // -- the leader's replies ----------------------------------------------------------------------
 
-  void on(member_id from, answers& m, instant now, outbox&) {
+  void on(member_id from, answers& m, instant now, outbox& out) {
     finder_.answered(from);
     for (auto& a : m.batch) {
       if (a.result && from == view().leader)
         served_until_ = now + options_.proof_time;
-      const auto* c = calls_.find(a.id);
-      if (!c || c->phase != call_phase::sent || c->at != from)
-        continue; // a reply to an abandoned attempt
-      if (!a.result && a.result.error().code == errc::not_leader)
-        finder_.refused(from, a.result.error().leader);
-      calls_.end_attempt(a.id, std::move(a.result), a.retry_after, now);
+      const auto readers = reads_.take(a.id);
+      for (const auto id : readers)
+        if (auto* c = attempt_at(from, id))
+          take_index(id, *c, a, now, out);
+      if (const auto* c = attempt_at(from, a.id); c && readers.empty())
+        end_attempt(a.id, *c, std::move(a), now);
     }
   }
 
@@ -146,7 +148,11 @@ public:
         return;
       if (m.code != errc::none)
         return calls_.end_attempt(id, fail(m.code, {}, view().leader), interval{0}, now);
-      ask(id, *c, m.index, out);
+      if (std::get<query>(c->body).body.text() != wire::read_index_tag)
+        return ask(id, *c, m.index, out);
+      calls_.close(id, reply{.index = m.index});
+      if (rules_.lease_ms > 0) // otherwise the round has spread the index
+        await_entries(m.index, out);
     });
   }
 
@@ -164,9 +170,12 @@ public:
   }
 
   void on(replica_answer& m, instant now, outbox&) {
-    const auto* c = calls_.find(m.id);
+    applied_ = m.applied;
+    auto* c = calls_.find(m.id);
     if (!c || c->phase != call_phase::asking)
       return;
+    if (c->reads_here)
+      return end_local_read(*c, m);
     const auto& asked = std::get<query>(c->body);
     if (asked.consistency == consistency::linearizable) {
       calls_.end_attempt(m.id, std::move(m.result).map([&](bytes body) {
@@ -186,6 +195,11 @@ public:
     calls_.close(m.id, std::move(m.result).map([&](bytes body) {
       return reply{.body = std::move(body), .index = m.applied, .age = age};
     }));
+  }
+
+  void on(digests_compared& m, instant, outbox&) {
+    if (m.difference)
+      reads_.note_difference(m.peer);
   }
 
   // -- membership monitor ------------------------------------------------------------------------
@@ -387,8 +401,80 @@ private:
 
   void ask(ticket id, call& c, log_index at_least, outbox& out) {
     c.phase = call_phase::asking;
-    out.tell(ask_replica{id, std::get<query>(c.body).body, at_least, c.deadline, !c.origin});
+    const auto& asked = std::get<query>(c.body);
+    const auto quiet_for = asked.consistency == consistency::session ? asked.age_max : interval{0};
+    out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.origin, quiet_for});
   }
+
+  /// Returns null if the attempt `id` at the node `at` was abandoned.
+  [[nodiscard]] call* attempt_at(member_id at, ticket id) {
+    auto* c = calls_.find(id);
+    return c && c->phase == call_phase::sent && c->at == at ? c : nullptr;
+  }
+
+  void end_attempt(ticket id, const call& c, answer&& a, instant now) {
+    if (!a.result && a.result.error().code == errc::not_leader)
+      finder_.refused(c.at, a.result.error().leader);
+    calls_.counters().reads_forwarded += a.result && !is_write(c.body) ? 1 : 0;
+    calls_.end_attempt(id, std::move(a.result), a.retry_after, now);
+  }
+
+  // -- linearizable queries on this node's copy --------------------------------------------------
+
+  /// Sends one request for all held queries that suit, unless they wait for an earlier request.
+  void ask_for_index(member_id leader, instant now, outbox& out) {
+    if (now < reads_.gathers_until())
+      return;
+    std::vector<request> attempts;
+    calls_.each_held([&](ticket id, call& c) {
+      if (!detail::local_reads::suits(c))
+        return;
+      c.reads_here = true;
+      attempts.push_back(calls_.begin_attempt(id, leader, now));
+    });
+    if (attempts.empty())
+      return;
+    reads_.forget_lost([this](ticket id) { return calls_.find(id) != nullptr; });
+    to_leader_.add(leader, reads_.merge(attempts, now), detail::call_overhead_bytes, out);
+  }
+
+  /// A refusal of the index, such as by a part at the leader, is not one of the query.
+  void take_index(ticket id, call& c, const answer& a, instant now, outbox& out) {
+    if (!a.result && meaning_of(a.result.error().code) == attempt_meaning::elsewhere)
+      return end_attempt(id, c, answer{a}, now);
+    if (!a.result)
+      return calls_.lose_attempt(id, a.result.error().code);
+    const auto index = a.result->index;
+    const bool is_applied = index <= std::max(applied_, view().applied);
+    if (!is_applied && has_vote(*roster(), self_))
+      await_entries(index, out);
+    c.phase = call_phase::asking;
+    calls_.retry_at(
+        c, now + (is_applied ? options_.suspect_after : detail::local_reads::replica_timeout));
+    out.tell(ask_replica{id, std::get<query>(c.body).body, index,
+                         now + detail::local_reads::index_timeout, !c.origin});
+  }
+
+  /// Only a refusal by the state machine is final. The leader may know a query that this node
+  /// lacks.
+  void end_local_read(call& c, replica_answer& m) {
+    if (!m.result && m.result.error().code != errc::rejected) {
+      c.reads_here = m.result.error().code == errc::timed_out; // then `send_held` counts a miss
+      return calls_.lose_attempt(m.id, m.result.error().code);
+    }
+    reads_.note_served();
+    ++calls_.counters().reads_local;
+    calls_.close(m.id, std::move(m.result).map([&](bytes body) {
+      return reply{.body = std::move(body), .index = m.applied};
+    }));
+  }
+
+  void await_entries(log_index through, outbox& out) {
+    if (through > awaited_)
+      out.tell(entries_awaited{awaited_ = through});
+  }
+
+  // -- sessions and attempts ---------------------------------------------------------------------
 
   void follow_roster(const placed_configuration& committed) {
     const auto news = membership_.update(committed);
@@ -434,7 +520,15 @@ private:
       out.wake(*later);
     if (!to && !relay)
       return;
+    const bool reads_here
+        = !relay && !membership_.removed() && reads_.is_usable(view(), self_, to, now);
+    if (reads_here)
+      ask_for_index(to, now, out);
     calls_.each_held([&](ticket id, call& c) {
+      if (reads_here && detail::local_reads::suits(c))
+        return out.wake(reads_.gathers_until());
+      if (std::exchange(c.reads_here, false))
+        reads_.note_missed(c, now);
       const auto send = [&, bytes = c.weight_bytes](auto& batches, member_id at) {
         batches.add(at, calls_.begin_attempt(id, at, now), bytes, out);
       };
@@ -471,9 +565,10 @@ private:
       // This node never resends a forwarded request, so the body can be moved.
       serving_.propose(id,
                        payload_of(c.last_hop ? std::move(c.body) : calls_.next_body(c), payloads_),
-                       c.last_hop, calls_.follows(c));
+                       c.last_hop || c.urgent, calls_.follows(c));
     } else {
       c.phase = call_phase::reading;
+      c.reads_here = false;
       serving_.read(id);
     }
   }
@@ -513,9 +608,12 @@ private:
   bool offline_waiting_ = false; ///< commands were accepted without a known leader
   settings rules_ = {};
   std::optional<instant> served_until_ = {};
+  log_index applied_ = {}; ///< as of the newest reply of the replica
+  log_index awaited_ = {}; ///< of the newest `entries_awaited`
 
   call_tracker calls_;
   serving serving_;
+  detail::local_reads reads_;
   payload_pool payloads_;
   duplicate_filter seen_;
   members_server members_;

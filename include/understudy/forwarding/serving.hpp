@@ -28,10 +28,10 @@ namespace understudy {
 /// its turn, and the owner then ignores it.
 class serving {
 public:
-  /// Adds a write to the next batch. `forwarded`: it comes from another node.
-  void propose(ticket id, std::shared_ptr<const payload> what, bool forwarded = false,
+  /// Adds a write to the next batch. `urgent`: another node waits for its entry.
+  void propose(ticket id, std::shared_ptr<const payload> what, bool urgent = false,
                request_number follows = {}) {
-    has_forwarded_ = has_forwarded_ || forwarded;
+    is_urgent_ = is_urgent_ || urgent;
     collected_.push_back(id);
     follows_.push_back(follows);
     payloads_.push_back(std::move(what));
@@ -44,7 +44,7 @@ public:
   void flush(outbox& out) {
     if (!collected_.empty()) {
       out.tell(propose_notice{++last_batch_, std::exchange(payloads_, {}),
-                              std::exchange(has_forwarded_, false), std::exchange(follows_, {})});
+                              std::exchange(is_urgent_, false), std::exchange(follows_, {})});
       batches_.push_back({last_batch_, std::exchange(collected_, {})});
     }
     if (!reading_.empty()) {
@@ -136,7 +136,7 @@ private:
   std::deque<batch_of_calls> reads_;
   generation last_batch_ = {};
   generation last_read_ = {};
-  bool has_forwarded_ = false; ///< `collected_` has a call from another node
+  bool is_urgent_ = false; ///< as in `propose`, for `collected_`
 };
 
 } // namespace understudy

@@ -128,8 +128,10 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
     how.consistency = consistency::local;
   else if (wanted == "session")
     how.consistency = consistency::session;
+  else if (wanted == "leader")
+    how.at_leader = true;
   else if (wanted != "linearizable")
-    return bad_parameter("consistency must be linearizable, session or local, but is '"
+    return bad_parameter("consistency must be linearizable, leader, session or local, but is '"
                          + wanted.substr(0, 80) + "'");
   if (value_of(asked, "max_age") && how.consistency != consistency::local)
     return bad_parameter("max_age needs consistency=local");

@@ -60,7 +60,7 @@ template <class Predicate>
     return schema_of("done|failed|claimed");
   if (name == "state")
     return schema_of("delayed|ready|claimed|failed");
-  return schema_of(name == "consistency" ? "linearizable|session|local" : "string");
+  return schema_of(name == "consistency" ? "linearizable|session|local|leader" : "string");
 }
 
 [[nodiscard]] inline json content_of(std::string_view body) {

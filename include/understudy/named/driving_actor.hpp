@@ -74,40 +74,20 @@ private:
   }
 
   void call(request_body what, interval deadline, mail::call_driver::taker then) override {
-    auto take = [this, is_command = std::holds_alternative<command>(what),
-                 then = std::move(then)](const expected<reply>& got) {
-      const auto now = clock().now();
-      if (is_command && got)
-        spread_commit(now);
-      then(got, now);
-    };
-    begin_call(std::move(what), deadline,
-               [to = forget_type(ctrl()), take = std::move(take)](expected<reply>&& got) {
-                 post_from_outside(to, actor_task{[take, got = std::move(got)] { take(got); }});
-               });
-  }
-
-  /// Followers would learn of the leader's own commands only after `commit_delay`, although their
-  /// hosts and senders wait. The round of a linearizable query carries the commit index at once.
-  void spread_commit(instant now) {
-    if (now >= role_known_until_) {
-      leads_ = source.body->status().role == role::leader;
-      role_known_until_ = now + std::chrono::milliseconds{100};
-    }
-    if (leads_)
-      begin_call(query{encode_query<mailboxes>(mail::read_states{})}, {}, [](expected<reply>&&) {});
-  }
-
-  template <class Then> void begin_call(expected<request_body> what, interval deadline, Then then) {
-    const bool changes_data = std::holds_alternative<command>(*what);
+    call_slot slot{std::holds_alternative<command>(what),
+                   [this, to = forget_type(ctrl()), then = std::move(then)](expected<reply>&& got) {
+                     post_from_outside(to, actor_task{[this, then, got = std::move(got)] {
+                                         then(got, clock().now());
+                                       }});
+                   }};
+    slot.mark_urgent(); // the hosts and senders of other nodes wait
+    expected<request_body> routed = std::move(what);
     if (source.route)
-      understudy::detail::address_to(*source.route, what);
-    source.body->call(std::move(what), deadline, {changes_data, std::move(then)});
+      understudy::detail::address_to(*source.route, routed);
+    source.body->call(std::move(routed), deadline, std::move(slot));
   }
 
   std::set<instant> timers_ = {instant::max()};
-  instant role_known_until_ = {};
-  bool leads_ = false;
   bool has_planned_ = false;
 };
 

@@ -103,8 +103,7 @@ try_query(std::string_view name, const Q& what, const read_options& how = {},
           const typename Q::reply* known = nullptr, interval wait = {}) {
   try {
     name_query made{.to = mail::address_of<K>(name),
-                    .asked
-                    = {encode_kind_query<K>(what), how.consistency, how.at_least, how.age_max},
+                    .asked = understudy::detail::query_for(encode_kind_query<K>(what), how),
                     .answer = understudy::detail::open_state<K>,
                     .wait = wait};
     if (known)

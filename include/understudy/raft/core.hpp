@@ -46,7 +46,7 @@ public:
                   found_cluster, entered_cluster, track_members, change_roster, change_voters,
                   transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
                   found_together, entries_stored, stored_read, chunk_stored>;
-  using later_notices = type_list<not_written>;
+  using later_notices = type_list<not_written, entries_awaited>;
 
   /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
   /// incarnation of `self`, and must have no gaps.
@@ -197,6 +197,12 @@ public:
     if (auto* leader = roles_.as<leading>())
       return leader->on(m);
     out.tell(read_ready{.ask = m.ask, .code = errc::not_leader});
+  }
+
+  void on(entries_awaited& m, instant, outbox&) {
+    awaited_ = m.through;
+    if (auto* leader = roles_.as<leading>())
+      leader->on(m);
   }
 
   // -- storage and replica ------------------------------------------------------------------
@@ -389,7 +395,7 @@ private:
       // To wake the replica costs more than to apply an entry, so a small batch waits for more.
       const bool can_grow = state_.is_voter() && limit.through < state_.log.last().index
                             && limit.through < state_.applied + state_.options.apply_window;
-      if (can_grow && now < next_hand_over_)
+      if (can_grow && state_.handed() >= awaited_ && now < next_hand_over_)
         return out.wake(next_hand_over_);
       next_hand_over_ = now + std::min(state_.options.commit_delay, state_.options.heartbeat);
     }
@@ -485,6 +491,7 @@ private:
   leader_sight sight_;
   instant next_view_ = {};
   instant next_hand_over_ = {};
+  log_index awaited_ = {}; ///< by the queries at this node
   instant next_release_ = {};
   std::uint32_t copies_ = 1;
   bool started_ = false;

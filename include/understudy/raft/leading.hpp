@@ -86,6 +86,7 @@ public:
   }
 
   void on(const read_request& m) { reads_.ask(m); }
+  void on(const entries_awaited& m) { replication_.hurry_through(m.through); }
 
   void on(const change_roster& m, core_state& state, instant now, outbox& out) {
     const auto& base = state.newest();

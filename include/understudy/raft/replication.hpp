@@ -123,7 +123,7 @@ public:
   }
 
   /// The peers learn without `commit_delay` that the entries up to `index` are committed.
-  void hurry_through(log_index index) { urgent_through_ = index; }
+  void hurry_through(log_index index) { urgent_through_ = std::max(urgent_through_, index); }
 
   /// Returns when the next heartbeat or commit index is due.
   [[nodiscard]] instant deadline(const core_state& state) const {

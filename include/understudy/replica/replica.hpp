@@ -22,6 +22,7 @@
 #include <understudy/replica/applied_digests.hpp>
 #include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/counters.hpp>
+#include <understudy/replica/quiet_queries.hpp>
 #include <understudy/replica/session_table.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/unused_fields.hpp>
@@ -96,10 +97,10 @@ public:
     }
     founded_at_ = now - stamp_.since_founding;
     replies_ = {};
-    answer_ready(out);
+    answer_ready(now, out);
   }
 
-  void on(restore_snapshot& m, instant, outbox& out) {
+  void on(restore_snapshot& m, instant now, outbox& out) {
     UNDERSTUDY_ASSERT(m.image, "a request to restore has a snapshot");
     if (failed_ || m.image->at.index <= at_.index)
       return;
@@ -109,7 +110,7 @@ public:
       if (why.code == errc::storage_failed || why.code == errc::storage_damaged)
         out.tell(store_failed{why.detail});
     }
-    answer_ready(out);
+    answer_ready(now, out);
   }
 
   void on(take_snapshot& m, instant, outbox& out) {
@@ -122,7 +123,7 @@ public:
 
   /// Undoes the changes of an entry that threw, by replaying the earlier entries without notifying
   /// the application. If the replay ends at another entry, the state machine is not deterministic.
-  void on(rebuild_state& m, instant, outbox& out) {
+  void on(rebuild_state& m, instant now, outbox& out) {
     if (state_ != trust::torn)
       return;
     replica again{blank_->copy(), {}, knows_};
@@ -145,14 +146,14 @@ public:
     state_ = again.failed_ || again.at_ != at_ ? trust::lost : trust::sound;
     machine_ = std::move(again.machine_);
     sessions_ = std::move(again.sessions_);
-    answer_ready(out);
+    answer_ready(now, out);
   }
 
   void on(ask_replica& m, instant now, outbox& out) {
     if (wire::is_watch(m.body))
       feed_.ask(std::move(m), at_.index, now, out);
     else if (m.at_least <= at_.index && state_ != trust::torn)
-      answer(m, out);
+      answer_or_hold(m, now, out);
     else if (m.at_least > at_.index && failed_)
       refuse(m.id, {errc::machine_stopped, failed_->why}, out);
     else if (m.until <= now)
@@ -176,6 +177,7 @@ public:
   /// Ends the wait of queries whose time is up.
   void wake(instant now, outbox& out) {
     waiting_.take_late(now, out, [&](const ask_replica& query) { refuse_late(query, out); });
+    quiet_.take_late(now, out, [&](const ask_replica& query) { answer(query, false, out); });
     feed_.wake(at_.index, now, out);
   }
 
@@ -522,9 +524,11 @@ private:
     out.tell(*failed_);
     views_.refuse(before, {errc::machine_stopped, failed_->why});
     feed_.end({errc::machine_stopped, failed_->why}, at_.index, out);
-    waiting_.take_after(at_.index, [&](const ask_replica& query) {
+    const auto end_wait = [&](const ask_replica& query) {
       refuse(query.id, {errc::machine_stopped, failed_->why}, out);
-    });
+    };
+    waiting_.take_after(at_.index, end_wait);
+    quiet_.take_late(instant::max(), out, end_wait);
   }
 
   // -- snapshots ---------------------------------------------------------------------------------
@@ -619,17 +623,31 @@ private:
 
   // -- queries -----------------------------------------------------------------------------------
 
-  void answer(const ask_replica& query, outbox& out) const {
+  [[nodiscard]] expected<bytes> run_query(const bytes& body, bool wants_news) const {
     if (state_ == trust::lost)
-      return refuse(query.id, {errc::machine_stopped, failed_->why}, out);
-    if (query.body.text() == wire::barrier_tag)
-      return out.tell(replica_answer{query.id, bytes{}, at_.index});
-    const auto why = thrown_by([&] {
-      out.tell(
-          replica_answer{query.id, machine_->answer(query.body, {at_.index, stamp_}), at_.index});
-    });
+      return fail(errc::machine_stopped, failed_->why);
+    expected<bytes> result;
+    if (body.text() == wire::barrier_tag)
+      return result;
+    const auto why
+        = thrown_by([&] { result = machine_->answer(body, {at_.index, stamp_, wants_news}); });
     if (why) // the state machine still runs, and a retry would throw again
-      refuse(query.id, {errc::rejected, "the query threw: " + *why}, out);
+      return fail(errc::rejected, "the query threw: " + *why);
+    return result;
+  }
+
+  /// Returns false if it `wants_news`, and has found none.
+  bool answer(const ask_replica& query, bool wants_news, outbox& out) const {
+    auto result = run_query(query.body, wants_news);
+    if (wants_news && !result && result.error().code == errc::busy)
+      return false;
+    out.tell(replica_answer{query.id, std::move(result), at_.index});
+    return true;
+  }
+
+  void answer_or_hold(const ask_replica& query, instant now, outbox& out) {
+    if (!answer(query, !failed_ && quiet_.may_hold(query), out))
+      quiet_.hold(query, now, out);
   }
 
   void refuse(ticket id, failure why, outbox& out) const {
@@ -640,9 +658,12 @@ private:
     refuse(query.id, {errc::timed_out, "this node has not applied what the query needs"}, out);
   }
 
-  void answer_ready(outbox& out) {
-    if (state_ != trust::torn)
-      waiting_.take_through(at_.index, [&](const ask_replica& query) { answer(query, out); });
+  void answer_ready(instant now, outbox& out) {
+    if (state_ == trust::torn)
+      return;
+    quiet_.take_if([&](const ask_replica& query) { return answer(query, true, out); });
+    waiting_.take_through(at_.index,
+                          [&](const ask_replica& query) { answer_or_hold(query, now, out); });
   }
 
   void tell_outcomes(outbox& out) {
@@ -669,6 +690,7 @@ private:
   std::optional<machine_failed> failed_;
   trust state_ = trust::sound;
   waiting_queries waiting_;
+  detail::quiet_queries quiet_;
   change_feed feed_;
   draft_maker drafts_;
   applied_digests digests_;

@@ -70,7 +70,7 @@ public:
     const auto id = name.value_or(command_id{});
     const auto body = wire::address_request(entry.member, made.data);
     responder to{entry.reply, std::move(made.newest), is_query, is_retry};
-    send(is_query ? request_body{query{body, how.consistency, how.at_least, how.age_max}}
+    send(is_query ? request_body{understudy::detail::query_for(body, how)}
                   : command{.session = id.session,
                             .number = id.number,
                             .answered_below = id.answered_below,
@@ -206,7 +206,7 @@ private:
       response.headers.emplace_back("ETag", '"' + std::to_string(got->tag) + '"');
       reply(with_index(std::move(response), got->index));
     };
-    const query what{made.data, how.consistency, how.at_least, how.age_max};
+    const auto what = understudy::detail::query_for(made.data, how);
     port_of(entry).ask({std::move(address), what, entry.answer, limit, known, wait}, hung_up,
                        in_loop<understudy::detail::name_reply>(std::move(then)));
   }

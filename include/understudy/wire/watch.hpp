@@ -60,6 +60,14 @@ inline constexpr std::string_view watch_tag{"\x80\x00", 2};
 /// it is not a valid tag, so releases before protocol version 7 reply `undecodable`.
 inline constexpr std::string_view barrier_tag{"\x81\x00", 2};
 
+/// The body of a linearizable query whose reply is only the leader's read index.
+inline constexpr std::string_view read_index_tag{"\x82\x00", 2};
+
+/// Returns true if a query has one of these tags, and so never reaches the state machine.
+[[nodiscard]] inline bool is_for_engine(const bytes& body) {
+  return is_watch(body) || body.text() == barrier_tag || body.text() == read_index_tag;
+}
+
 [[nodiscard]] inline query as_query(const watch_request& what) {
   return {.body = encode(watch_tag[0], watch_tag[1], what), .consistency = consistency::local};
 }

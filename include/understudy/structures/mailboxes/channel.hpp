@@ -28,7 +28,8 @@ public:
   /// Sends a request to `mailboxes`. All commands must use one session, which keeps their order.
   virtual void call(request_body what, interval deadline, taker then) = 0;
 
-  /// Returns false if `channel::await` must never pause, because time stands still meanwhile.
+  /// Returns false if a caller must never wait between futile queries, because time stands still
+  /// meanwhile.
   [[nodiscard]] virtual bool slows_futile_queries() const { return true; }
 
 protected:
@@ -73,26 +74,20 @@ public:
     open<Q>(query{encode_query<mailboxes>(what)}, deadline, std::move(then));
   }
 
-  /// Queries as soon as the reply can have news. `then` returns true if it had any.
-  ///
-  /// Every entry ends the wait, also one of another structure. So futile queries slow down.
+  /// Queries once the reply has news, or `quiet_max` after an entry without any.
   template <class Q, class Then> void await(const Q& what, interval deadline, Then then) {
-    ask(what, has_more_ ? index_ : index_.next(), deadline,
-        [this, then](expected<typename Q::reply> got, instant now) {
-          has_more_ = got ? got->has_more : has_more_;
-          futile_ = then(std::move(got), now) || has_more_ ? 0 : futile_ + 1;
-          if (driver_.slows_futile_queries())
-            resumes_
-                = std::max(resumes_, now + std::min(idle_step * (futile_ - futile_free), idle_max));
-        });
+    open<Q>(query{encode_query<mailboxes>(what), consistency::session,
+                  has_more_ ? index_ : index_.next(), quiet_max},
+            deadline, [this, then](expected<typename Q::reply> got, instant now) {
+              has_more_ = got ? got->has_more : has_more_;
+              then(std::move(got), now);
+            });
   }
 
 private:
   static constexpr interval pause_min = std::chrono::milliseconds{2};
   static constexpr interval pause_max = std::chrono::milliseconds{200};
-  static constexpr std::int64_t futile_free = 32;
-  static constexpr interval idle_step = std::chrono::microseconds{100};
-  static constexpr interval idle_max = std::chrono::milliseconds{5};
+  static constexpr interval quiet_max = std::chrono::milliseconds{100};
 
   template <class Request, class Then> void open(request_body what, interval deadline, Then then) {
     ++open_;
@@ -124,7 +119,6 @@ private:
   log_index index_ = {};
   instant resumes_ = instant::min();
   interval pause_ = pause_min; ///< time after the next failure
-  std::int64_t futile_ = 0;    ///< queries of `await` in a row without news
   std::uint64_t bytes_max_ = batch_bytes_max;
 };
 

@@ -89,6 +89,13 @@ struct take_full : take {
       archive(slots, first, seen, has_more, version, format, contested, pressed, other_hosts);
     }
   };
+
+  /// A position that has moved far is news, because each repetition passes those messages again.
+  [[nodiscard]] bool lacks_news(const reply& got) const {
+    constexpr std::uint64_t passed_max = 64;
+    return got.slots.empty() && got.first.empty() && got.pressed.empty()
+           && got.seen.turn.value - seen.turn.value < passed_max;
+  }
 };
 
 /// Returns the text that identifies a message among all clusters.

@@ -123,6 +123,7 @@ struct read_answers {
   holder_id caller = {};
   std::uint64_t seen = 0;
   template <class Archive> void serialize(Archive& archive) { archive(caller, seen); }
+  [[nodiscard]] static bool lacks_news(const reply& got) { return got.answers.empty(); }
 };
 
 /// Returns the states of the first names, as many as fit a batch.

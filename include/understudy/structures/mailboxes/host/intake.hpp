@@ -84,11 +84,12 @@ private:
                    replied_at_ = time;
                  else if (!contender::is_final(got.error().code))
                    failed_at_ = time;
-                 return got && on_newest(*got, time);
+                 if (got)
+                   on_newest(*got, time);
                });
   }
 
-  bool on_newest(work_reply& got, instant now) {
+  void on_newest(work_reply& got, instant now) {
     seen_ = got.seen;
     in_.version = got.version;
     in_.format = got.format;
@@ -97,7 +98,7 @@ private:
     if (!got.slots.empty())
       follow_placement(got, now);
     if (in_.calls.is_lost())
-      return false;
+      return;
     for (auto& first : got.first) {
       auto& home = slots_.of(first.of.name);
       auto* lane = lane_of(first, home);
@@ -110,7 +111,6 @@ private:
     }
     for (auto& first : got.pressed)
       press(std::move(first), now);
-    return !got.slots.empty() || !got.first.empty() || !got.pressed.empty();
   }
 
   /// Takes a message that the first reader has passed before it was pressed.
