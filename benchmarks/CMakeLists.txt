@@ -5,11 +5,11 @@ understudy_require(benchmarks benchmark SQLite3 nlohmann_json UnderstudyHttplib)
 add_custom_target(all_benchmarks)
 
 # These benchmarks run the node program with the tests' support code, and compare it with etcd.
-set(benchmarks_of_processes large_data_bench processes_bench)
+set(benchmarks_of_processes large_data_bench processes_bench reads_bench step_in_bench)
 
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
-  durable_bench embedded_bench in_process_bench named_bench singleton_bench step_in_bench
+  durable_bench embedded_bench in_process_bench named_bench singleton_bench
   structures_bench view_bench ${benchmarks_of_processes})
 
 understudy_glob(benchmarks . *_bench.cpp)

@@ -75,6 +75,18 @@ public:
     settle();
   }
 
+  /// Kills and removes a follower. Returns the time until a new member votes and has the data.
+  [[nodiscard]] std::chrono::nanoseconds replace_follower() {
+    const std::size_t which = leader() == 0 ? 1 : 0;
+    const auto name = members_[which].name;
+    const auto began = std::chrono::steady_clock::now();
+    end(which, SIGKILL);
+    add();
+    const auto took = std::chrono::steady_clock::now() - began;
+    std::filesystem::remove_all(data_.make(name));
+    return took;
+  }
+
   std::vector<std::uint16_t> doors() const override {
     std::vector<std::uint16_t> all;
     for (const auto& m : members_)

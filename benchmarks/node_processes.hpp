@@ -103,6 +103,29 @@ public:
     settle();
   }
 
+  /// Ends a follower for good. Its successor is the only listener, or else a node that starts now.
+  /// Returns the time until the three nodes are the voters, and are ready.
+  [[nodiscard]] std::chrono::nanoseconds replace_follower(int signal) {
+    const auto which = nodes_.begin() + (leader() == 0 ? 1 : 0);
+    const auto id = status_of(*which)["id"];
+    const auto old = std::move(*which);
+    nodes_.erase(which);
+    const auto began = std::chrono::steady_clock::now();
+    old.process->signal(signal);
+    if (nodes_.size() < seats)
+      enter();
+    await("no successor has the seat", [&] {
+      const auto seen = status_of(nodes_.back());
+      return seen.is_object() && seen["ready"] == true && seen["changing"] == false
+             && seen["voters"].size() == seats && std::ranges::count(seen["voters"], id) == 0;
+    });
+    const auto took = std::chrono::steady_clock::now() - began;
+    static_cast<void>(old.process->wait());
+    if (data_)
+      std::filesystem::remove_all(data_->make(old.name));
+    return took;
+  }
+
   void freeze(std::size_t which) override { nodes_[which].process->signal(SIGSTOP); }
 
   void kill(std::size_t which) override {

@@ -2,15 +2,18 @@
 //
 // Measures the time to replace a voter, and the delays that a writer sees meanwhile.
 //
-// All nodes run in one process with default settings, except that `max_voters` is 3. The state
-// machine stores parcels of 1 KiB. Counters are in milliseconds: the median, minimum and maximum of
-// the trials.
+// The nodes have default settings, except that `max_voters` is 3. Counters are in milliseconds: the
+// median, minimum and maximum of the trials.
 //
-//   successor    The time from a follower's crash until the new voter reports a committed
-//                configuration of three voters. It must also have applied everything committed
-//                before the crash. `listener_ms`: a fourth node has already pulled everything.
-//                `new_node_ms`: an empty node starts at the crash, with the live nodes as seeds.
-//                Both alternate in one idle cluster of `mb` megabytes. Each pair gives a `ratio`.
+//   successor    The time from the signal to a follower until three ready voters stand again. The
+//                nodes are `node` processes without a drain, and hold `mb` megabytes in values of
+//                100 kB. `stop_...` is SIGTERM, and `crash_...` is SIGKILL. `..._listener_ms`: a
+//                fourth node has pulled everything. `..._new_ms`: an empty node starts with the
+//                signal. `etcd_ms`: a killed member is removed at once, and a learner is added and
+//                promoted. Without `durable`, etcd has its files on a RAM disk. All take turns.
+//
+// In the other benchmarks, all nodes run in one process, and store parcels of 1 KiB.
+//
 //   swap         A voter departs, and a fourth node with all data takes its seat. The time starts
 //                when any node reports the committed mark (`roster_changed`). It ends at the fourth
 //                node's last `voters_changed`. Events arrive with a delay, so this may be slightly
@@ -32,16 +35,21 @@
 #include <benchmark/benchmark.h>
 
 #include "changing_group.hpp"
+#include "etcd_processes.hpp"
 #include "figures.hpp"
 #include "guarded.hpp"
+#include "node_processes.hpp"
 #include "parcel_store.hpp"
 #include "steady_writer.hpp"
 #include <demo/stall_meter.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -72,57 +80,48 @@ void report(benchmark::State& state, const std::string& name, const std::vector<
 
 // -- successor ------------------------------------------------------------------------------------
 
-/// Crashes a follower. Its successor is the listener if there is one, else a node started now.
-milliseconds time_to_successor(changing_group& nodes, bool listener_is_there) {
-  const auto level = nodes.leader().node.status().commit;
-  const auto lost = nodes.followers().front();
-  auto successor = listener_is_there ? nodes.listener() : lost;
-  nodes.strike(lost); // a new node must not use it as a seed
-
-  const auto begin = clock_now();
-  understudy::testing::crash(lost.node);
-  if (!listener_is_there)
-    successor = nodes.add();
-  static_cast<void>(checked(successor.node.wait_until(
-      [&](const understudy::node_status& now) {
-        const auto votes = [&](understudy::member_id id) {
-          return std::ranges::find(now.voters, id) != now.voters.end();
-        };
-        return now.voters.size() == changing_group::seats && !now.changing && votes(now.id)
-               && !votes(lost.node.id()) && now.applied >= level;
-      },
-      patience)));
-  const milliseconds took = clock_now() - begin;
-
-  changing_group::end(lost);
-  nodes.settle();
-  return took;
+/// The small writes at the end let etcd cut its log, because it sends a snapshot faster.
+void fill_store(served_store& store, std::int64_t megabytes) {
+  constexpr std::int64_t small_writes = 6'000;
+  const std::string value(100'000, 'v');
+  auto line = connection_to(store.doors()[store.leader()]);
+  for (std::int64_t left = 10 * megabytes + small_writes; left > 0; --left)
+    if (!store.put(line, std::to_string(left), left > small_writes ? value : "v"))
+      throw std::runtime_error{"a write has failed"};
 }
 
 void successor(benchmark::State& state) {
   guarded(state, [&] {
-    understudy::config config;
-    caf::actor_system system{config};
-    changing_group nodes{system, changing_group::seats};
-    fill(nodes.leader().node, static_cast<std::size_t>(state.range(0)));
-    std::vector<double> with_listener;
-    std::vector<double> with_new_node;
-    std::vector<double> ratios;
+    const auto disk = state.range(1) != 0 ? std::optional{disk_to_measure()} : std::nullopt;
+    node_processes nodes{UNDERSTUDY_NODE_PROGRAM, node_processes::seats, disk, {{"--drain", "0s"}}};
+    etcd_processes etcd{etcd_processes::program(),
+                        node_processes::seats,
+                        disk.value_or("/dev/shm"),
+                        {"--snapshot-count=1000", "--strict-reconfig-check=false"}};
+    fill_store(nodes, state.range(0));
+    fill_store(etcd, state.range(0));
+    std::map<std::string, std::vector<double>> times;
+    const auto note
+        = [&](const std::string& name, milliseconds took) { times[name].push_back(took.count()); };
     for (auto _ : state) {
-      nodes.add();
-      nodes.settle();
-      with_listener.push_back(time_to_successor(nodes, true).count());
-      with_new_node.push_back(time_to_successor(nodes, false).count());
-      ratios.push_back(with_new_node.back() / with_listener.back());
-      state.SetIterationTime(with_listener.back() / 1e3);
+      for (const auto& [name, signal] : {std::pair{"stop", SIGTERM}, std::pair{"crash", SIGKILL}}) {
+        nodes.add();
+        note(name + std::string{"_listener_ms"}, nodes.replace_follower(signal));
+        note(name + std::string{"_new_ms"}, nodes.replace_follower(signal));
+      }
+      note("etcd_ms", etcd.replace_follower());
+      state.SetIterationTime(times["stop_listener_ms"].back() / 1e3);
     }
-    report(state, "listener_ms", with_listener);
-    report(state, "new_node_ms", with_new_node);
-    report(state, "ratio", ratios);
+    for (const auto& [name, all] : times)
+      report(state, name, all);
   });
 }
 
-BENCHMARK(successor)->ArgName("mb")->Arg(1)->Arg(10)->Arg(100)->Iterations(15)->UseManualTime();
+BENCHMARK(successor)
+    ->ArgNames({"mb", "durable"})
+    ->ArgsProduct({{100, 1'000}, {0, 1}})
+    ->Iterations(3)
+    ->UseManualTime();
 
 // -- swap -----------------------------------------------------------------------------------------
 

@@ -446,13 +446,13 @@ template <class M> [[nodiscard]] std::string name_in_list(const bytes& encoded) 
 
 template <class M>
 [[nodiscard]] expected<bytes> answer_in_list(const M& machine, const bytes& encoded,
-                                             const read_at& at, std::uint32_t version,
+                                             const query_terms& how, std::uint32_t version,
                                              wire::item_order order = {}) {
   const auto answer = [&](const auto& what) -> expected<bytes> {
     try {
-      const auto& found = ask_of(machine, what, at);
+      const auto& found = ask_of(machine, what, how.at);
       if constexpr (requires { what.lacks_news(found); })
-        if (at.wants_news && what.lacks_news(found))
+        if (how.wants_news && what.lacks_news(found))
           return fail(errc::busy);
       return wire::encode_layered(found, {version, newest_fields<M>, order});
     } catch (const refusal& refused) {
@@ -529,9 +529,9 @@ template <state_machine M>
                                            const read_at& at = {},
                                            std::uint32_t version = version_of<M>) {
   if constexpr (combined_machine<M>)
-    return detail::combination<M>::answer(machine, encoded, at, version);
+    return detail::combination<M>::answer(machine, encoded, {at}, version);
   else
-    return detail::answer_in_list(machine, encoded, at, version);
+    return detail::answer_in_list(machine, encoded, {at}, version);
 }
 
 } // namespace understudy

@@ -174,7 +174,7 @@ template <class M> struct machine_code {
   [[nodiscard]] static expected<bytes> apply(M& machine, const bytes& command, const applied_at& at,
                                              std::uint32_t version, bytes_pool* pool);
   [[nodiscard]] static expected<bytes> answer(const M& machine, const bytes& query,
-                                              const read_at& at, std::uint32_t version);
+                                              const query_terms& how, std::uint32_t version);
   [[nodiscard]] static std::optional<log_time> due(const M& machine);
   [[nodiscard]] static std::optional<bytes> expire(M& machine, const applied_at& at,
                                                    wire::field_versions versions);
@@ -213,9 +213,9 @@ expected<bytes> machine_code<M>::apply(M& machine, const bytes& command, const a
 }
 
 template <class M>
-expected<bytes> machine_code<M>::answer(const M& machine, const bytes& query, const read_at& at,
-                                        std::uint32_t version) {
-  return answer_in_list(machine, query, at, version);
+expected<bytes> machine_code<M>::answer(const M& machine, const bytes& query,
+                                        const query_terms& how, std::uint32_t version) {
+  return answer_in_list(machine, query, how, version);
 }
 
 template <class M> std::optional<log_time> machine_code<M>::due([[maybe_unused]] const M& machine) {

@@ -48,7 +48,11 @@ public:
   }
 
   [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
-    return code::answer(machine_, query, at, versions_.used);
+    return code::answer(machine_, query, {at}, versions_.used);
+  }
+
+  [[nodiscard]] expected<bytes> answer_news(const bytes& query, const read_at& at) const override {
+    return code::answer(machine_, query, {at, true}, versions_.used);
   }
 
   [[nodiscard]] std::optional<log_time> due() const override { return code::due(machine_); }

@@ -75,6 +75,9 @@ TEST_CASE_FIXTURE(fixture, "S7: the leader runs a query on request, and if this 
   SUBCASE("a divergence") {
     notice(digests_compared{.peer = a, .difference = divergence{}});
   }
+  SUBCASE("a forked log") {
+    notice(pulled_divergence{});
+  }
   SUBCASE("a stopped state machine") {
     auto stopped = following();
     stopped.unfit = true;
@@ -101,6 +104,13 @@ TEST_CASE_FIXTURE(fixture, "the leader runs a query whose attempt at this node h
   answer_from(a, id, reply{.index = {20}});
   answer_from(a, retry.id, reply{.body = bytes{"r"}});
   CHECK(answer_to(1).value().body == bytes{"r"});
+}
+
+TEST_CASE_FIXTURE(fixture, "a query with a short deadline leaves half of it to the leader") {
+  call(1, asked, 8ms);
+  after_index(index_request(), 20);
+  pass(4ms);
+  CHECK(std::get<query>(forwarded(a).body) == asked);
 }
 
 TEST_CASE_FIXTURE(fixture, "a leader replies with the index of its round, without its replica") {

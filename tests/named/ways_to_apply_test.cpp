@@ -197,6 +197,8 @@ struct scene : small_cluster<office> {
     return got(at.member<lines>().query(journal::read{})).value();
   }
 
+  [[nodiscard]] call_counters reads() const { return at.status().measures.calls; }
+
   const way by;
   int clerks_used = 0;
   std::shared_ptr<std::atomic<std::size_t>> hooked = std::make_shared<std::atomic<std::size_t>>();
@@ -267,6 +269,9 @@ TEST_CASE("the digests show a command whose replies differ on each way") {
   for_each_way([](scene& in) {
     REQUIRE(in.apply_among_others({"diverge"}));
     CHECK(in.first.wait_until([](const auto& is) { return !is.divergences.empty(); }, patience));
+    REQUIRE(in.at.wait_until([](const auto& is) { return !is.divergences.empty(); }, patience));
+    CHECK(in.stored().size() == 41);
+    CHECK(test_support::eventually([&] { return in.reads().reads_forwarded > 0; }));
   });
 }
 
@@ -274,6 +279,19 @@ TEST_CASE("an added field reaches the state machine on each way") {
   for_each_way([](scene& in) {
     REQUIRE(in.apply_among_others({"signed", "ann"}));
     CHECK(std::ranges::count(in.stored(), "ann", &entry_line::author) == 1);
+  });
+}
+
+TEST_CASE("a linearizable read sees each command on each way, at the node and at the leader") {
+  for_each_way([](scene& in) {
+    std::size_t count = 0;
+    CHECK(test_support::eventually([&] {
+      REQUIRE(in.begin({"line"})());
+      CHECK(in.stored().size() == ++count);
+      CHECK(got(in.at.member<lines>().query(journal::read{}, {.at_leader = true})).value().size()
+            == count);
+      return in.reads().reads_local > 2 && in.reads().reads_forwarded > 2;
+    }));
   });
 }
 

@@ -81,6 +81,7 @@ struct way {
   std::function<std::uint64_t(const caller<site>&)> line = {};
   /// A watcher and a waiter in a line keep trying without a leader, and fail at their limit.
   interval cut_off_limit = 1h;
+  bool may_still_run = false; ///< each failure is `outcome_unknown`
 };
 
 void wait_for_mark(const wait_terms& how, const ending& then) {
@@ -111,6 +112,20 @@ void wait_for_bell(const wait_terms& how, const ending& then) {
       .then([then](const auto& got) { then(code_of(got)); });
 }
 
+/// The message waits for a host, and its sender for the reply.
+void wait_for_reply(const wait_terms& how, const ending& then) {
+  named_client{how.system, how.at.member<bells>(), how.limit}
+      .async_request<bell>({}, "b", bell::ring{})
+      .then([then](const auto& got) { then(code_of(got)); });
+}
+
+/// Each linearizable read waits for its index.
+void poll_for_mark(const wait_terms& how, const ending& then) {
+  how.at.member<marks>().async({}).query(counters<>::get{"mark"}, [how, then](const auto& got) {
+    got == 0 && !how.stop.stop_requested() ? poll_for_mark(how, then) : then(code_of(got));
+  });
+}
+
 void set_mark(const wait_terms& how, std::uint64_t) {
   REQUIRE(got(how.at.member<marks>().submit(counters<>::add{"mark"})));
 }
@@ -133,6 +148,7 @@ void ring_bell(const wait_terms& how, std::uint64_t) {
   const auto host
       = spawn_host(how.system, how.at.member<bells>(), {kind<bell>(serve)}, {.log = {}});
   REQUIRE(got(named_client{how.system, how.at.member<bells>()}.request<bell>("a", bell::ring{})));
+  REQUIRE(got(named_client{how.system, how.at.member<bells>()}.request<bell>("b", bell::ring{})));
   host.value().stop().wait();
 }
 
@@ -143,7 +159,12 @@ std::vector<way> all_ways() {
   const auto at_queue = [](const caller<site>& at) {
     return got(at.member<jobs>().query(queue<>::count{"mail"})).value().waiters;
   };
+  const auto in_mailboxes = [](const caller<site>& at) {
+    return got(at.member<bells>().query(mail::get_usage{})).value().waiting;
+  };
   return {{"a watcher", wait_for_mark, set_mark, {}, 5s},
+          {"a read", poll_for_mark, set_mark, {}, 10s},
+          {"a reply", wait_for_reply, ring_bell, in_mailboxes, 5s, true},
           {"a lock", wait_for_door, open_door, at_door, 5s},
           {"a job", wait_for_job, push_jobs, at_queue, 5s},
           {"a named actor", wait_for_bell, ring_bell}};
@@ -196,7 +217,10 @@ TEST_CASE("each way to wait fails at a node that has lost the other voters") {
     in.first.stop();
     in.others[1].stop();
     const auto code = got(std::move(open[0]));
-    CHECK((code == errc::no_leader || (code == errc::timed_out && in.by.cut_off_limit < 1h)));
+    if (in.by.may_still_run)
+      CHECK(code == errc::outcome_unknown);
+    else
+      CHECK((code == errc::no_leader || (code == errc::timed_out && in.by.cut_off_limit < 1h)));
   });
 }
 
@@ -213,7 +237,7 @@ TEST_CASE("each way to wait ends with its node") {
   for_each_way([](scene& in) {
     auto open = in.wait(1);
     REQUIRE(got(in.own().leave()));
-    CHECK(got(std::move(open[0])) == errc::stopped);
+    CHECK(got(std::move(open[0])) == (in.by.may_still_run ? errc::outcome_unknown : errc::stopped));
   });
 }
 
@@ -223,7 +247,8 @@ TEST_CASE("in each way to wait, a caller that has gone takes nothing from the ne
     static_cast<void>(in.wait(1, 1h, gone.get_token()));
     auto next = in.wait(1);
     gone.request_stop();
-    CHECK(test_support::eventually([&] { return !in.by.line || in.by.line(in.own()) == 1; }));
+    CHECK(test_support::eventually(
+        [&] { return !in.by.line || in.by.may_still_run || in.by.line(in.own()) == 1; }));
     in.release(1);
     CHECK(got(std::move(next[0])) == errc::none);
   });

@@ -92,7 +92,7 @@ TEST_CASE_FIXTURE(fixture, "a node whose replica is blocked forwards") {
   bump(a);
   const auto began = run.now();
   CHECK(count(d) == 1);
-  CHECK(run.now() - began < 40ms);
+  CHECK(run.now() - began < 60ms);
 }
 
 TEST_CASE_FIXTURE(fixture, "a listener gets no index from a leader that has lost its majority") {

@@ -46,8 +46,14 @@ struct applied_at {
 struct read_at {
   log_index index = {};
   log_time stamp = {};
-  bool wants_news = false; ///< internal: a reply that `lacks_news` becomes the error `busy`
 };
+
+namespace detail {
+struct query_terms {
+  read_at at = {};
+  bool wants_news = false; ///< as in `machine_port::answer_news`
+};
+} // namespace detail
 
 /// The properties of a state machine type that need no instance.
 struct machine_kind {
@@ -108,6 +114,10 @@ public:
   /// apply the command.
   virtual void defuse(const bytes& /*command*/, const applied_at&) {}
   [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
+  /// Works like `answer`, but may fail with `busy` in place of a reply that `lacks_news`.
+  [[nodiscard]] virtual expected<bytes> answer_news(const bytes& query, const read_at& at) const {
+    return answer(query, at);
+  }
 
   /// Returns the earliest deadline, if there is one.
   [[nodiscard]] virtual std::optional<log_time> due() const = 0;

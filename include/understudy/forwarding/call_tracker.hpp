@@ -295,8 +295,13 @@ public:
       calls_.find(id)->at = now;
   }
 
-  /// Makes `look_at_due` retry a call at `due`, unless it has ended by then.
-  void retry_at(call& c, instant due) { calls_.schedule(c, std::min(due, c.deadline)); }
+  /// Takes a reply that leaves the rest of the attempt to this node. The call is retried after
+  /// `limit`, or after half of its remaining time.
+  void continue_here(call& c, interval limit, instant now) {
+    progress_.came(c, now);
+    c.phase = call_phase::asking;
+    calls_.schedule(c, now + std::min(limit, (c.deadline - now) / 2));
+  }
 
   /// Retries a paused call immediately.
   void resume(ticket id) {

@@ -53,7 +53,7 @@ public:
   using later_peer_messages = type_list<relayed_requests>;
   using notices = type_list<core_view, proposed, read_ready, applied_outcomes, replica_answer,
                             local_call, peer_lost, sent_away, drain_calls>;
-  using later_notices = type_list<relay_chosen, digests_compared>;
+  using later_notices = type_list<relay_chosen, digests_compared, pulled_divergence>;
 
   forwarder(member_id self, const forwarder_options& options, random_source random,
             node_life life = node_life::first)
@@ -170,7 +170,6 @@ public:
   }
 
   void on(replica_answer& m, instant now, outbox&) {
-    applied_ = m.applied;
     auto* c = calls_.find(m.id);
     if (!c || c->phase != call_phase::asking)
       return;
@@ -201,6 +200,10 @@ public:
     if (m.difference)
       reads_.note_difference(m.peer);
   }
+
+  // -- listener puller ---------------------------------------------------------------------------
+
+  void on(pulled_divergence&, instant, outbox&) { reads_.note_difference(self_); }
 
   // -- membership monitor ------------------------------------------------------------------------
 
@@ -445,12 +448,9 @@ private:
     if (!a.result)
       return calls_.lose_attempt(id, a.result.error().code);
     const auto index = a.result->index;
-    const bool is_applied = index <= std::max(applied_, view().applied);
-    if (!is_applied && has_vote(*roster(), self_))
+    if (index > view().applied && has_vote(*roster(), self_))
       await_entries(index, out);
-    c.phase = call_phase::asking;
-    calls_.retry_at(
-        c, now + (is_applied ? options_.suspect_after : detail::local_reads::replica_timeout));
+    calls_.continue_here(c, detail::local_reads::replica_timeout, now);
     out.tell(ask_replica{id, std::get<query>(c.body).body, index,
                          now + detail::local_reads::index_timeout, !c.origin});
   }
@@ -608,7 +608,6 @@ private:
   bool offline_waiting_ = false; ///< commands were accepted without a known leader
   settings rules_ = {};
   std::optional<instant> served_until_ = {};
-  log_index applied_ = {}; ///< as of the newest reply of the replica
   log_index awaited_ = {}; ///< of the newest `entries_awaited`
 
   call_tracker calls_;

@@ -30,8 +30,8 @@ class local_reads {
 public:
   /// Time for which a query waits at the replica for its index.
   static constexpr interval index_timeout = std::chrono::milliseconds{10};
-  /// Time after which a replica that lacks the index counts as blocked, for example by a snapshot.
-  static constexpr interval replica_timeout = 3 * index_timeout;
+  /// Time after which a replica without a reply counts as blocked, for example by a snapshot.
+  static constexpr interval replica_timeout = 5 * index_timeout;
 
   /// Returns true if the next attempt of a held call may use this node's copy.
   [[nodiscard]] static bool suits(const call& c) {

@@ -524,11 +524,11 @@ private:
     out.tell(*failed_);
     views_.refuse(before, {errc::machine_stopped, failed_->why});
     feed_.end({errc::machine_stopped, failed_->why}, at_.index, out);
-    const auto end_wait = [&](const ask_replica& query) {
+    quiet_.take_late(instant::max(), out,
+                     [&](ask_replica held) { waiting_.add(std::move(held), out); });
+    waiting_.take_after(at_.index, [&](const ask_replica& query) {
       refuse(query.id, {errc::machine_stopped, failed_->why}, out);
-    };
-    waiting_.take_after(at_.index, end_wait);
-    quiet_.take_late(instant::max(), out, end_wait);
+    });
   }
 
   // -- snapshots ---------------------------------------------------------------------------------
@@ -626,11 +626,13 @@ private:
   [[nodiscard]] expected<bytes> run_query(const bytes& body, bool wants_news) const {
     if (state_ == trust::lost)
       return fail(errc::machine_stopped, failed_->why);
+    const read_at at{at_.index, stamp_};
     expected<bytes> result;
     if (body.text() == wire::barrier_tag)
       return result;
-    const auto why
-        = thrown_by([&] { result = machine_->answer(body, {at_.index, stamp_, wants_news}); });
+    const auto why = thrown_by([&] {
+      result = wants_news ? machine_->answer_news(body, at) : machine_->answer(body, at);
+    });
     if (why) // the state machine still runs, and a retry would throw again
       return fail(errc::rejected, "the query threw: " + *why);
     return result;

@@ -142,13 +142,13 @@ template <class M> struct combination {
   }
 
   [[nodiscard]] static expected<bytes> answer(const M& machine, const bytes& query,
-                                              const read_at& at, std::uint32_t version) {
+                                              const query_terms& how, std::uint32_t version) {
     const auto part = wire::split_address(query);
     if (part.member == wire::whole_machine)
-      return answer_in_list(machine, part.body, at, version);
+      return answer_in_list(machine, part.body, how, version);
     return route<bytes>(part.member, errc::undecodable, [&]<class Tag>(Tag) {
       return require<Tag>({}, version).and_then([&] {
-        return code<Tag>::answer(machine.template member<Tag>(), part.body, at,
+        return code<Tag>::answer(machine.template member<Tag>(), part.body, how,
                                  versions<Tag>::fields_in(version).used);
       });
     });

@@ -82,7 +82,11 @@ public:
   }
 
   [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
-    return members::answer(machine_, query, at, version_);
+    return members::answer(machine_, query, {at}, version_);
+  }
+
+  [[nodiscard]] expected<bytes> answer_news(const bytes& query, const read_at& at) const override {
+    return members::answer(machine_, query, {at, true}, version_);
   }
 
   [[nodiscard]] std::optional<log_time> due() const override {

@@ -28,8 +28,7 @@ public:
   /// Sends a request to `mailboxes`. All commands must use one session, which keeps their order.
   virtual void call(request_body what, interval deadline, taker then) = 0;
 
-  /// Returns false if a caller must never wait between futile queries, because time stands still
-  /// meanwhile.
+  /// Returns false if `channel::await` must never pause, because time stands still meanwhile.
   [[nodiscard]] virtual bool slows_futile_queries() const { return true; }
 
 protected:
@@ -74,13 +73,20 @@ public:
     open<Q>(query{encode_query<mailboxes>(what)}, deadline, std::move(then));
   }
 
-  /// Queries once the reply has news, or `quiet_max` after an entry without any.
+  /// Queries as soon as the reply can have news. `then` returns true if it had any.
+  ///
+  /// A replica holds back a reply without news for `quiet_max`. An older node sends it after each
+  /// entry, so futile queries that follow each other sooner slow down.
   template <class Q, class Then> void await(const Q& what, interval deadline, Then then) {
     open<Q>(query{encode_query<mailboxes>(what), consistency::session,
                   has_more_ ? index_ : index_.next(), quiet_max},
             deadline, [this, then](expected<typename Q::reply> got, instant now) {
               has_more_ = got ? got->has_more : has_more_;
-              then(std::move(got), now);
+              const bool has_waited = now >= std::exchange(replied_at_, now) + quiet_max;
+              futile_ = then(std::move(got), now) || has_more_ || has_waited ? 0 : futile_ + 1;
+              if (driver_.slows_futile_queries())
+                resumes_ = std::max(resumes_,
+                                    now + std::min(idle_step * (futile_ - futile_free), idle_max));
             });
   }
 
@@ -88,6 +94,9 @@ private:
   static constexpr interval pause_min = std::chrono::milliseconds{2};
   static constexpr interval pause_max = std::chrono::milliseconds{200};
   static constexpr interval quiet_max = std::chrono::milliseconds{100};
+  static constexpr std::int64_t futile_free = 32;
+  static constexpr interval idle_step = std::chrono::microseconds{100};
+  static constexpr interval idle_max = std::chrono::milliseconds{5};
 
   template <class Request, class Then> void open(request_body what, interval deadline, Then then) {
     ++open_;
@@ -117,8 +126,10 @@ private:
   std::size_t open_ = 0;
   bool has_more_ = false;
   log_index index_ = {};
+  instant replied_at_ = instant::min(); ///< to `await`
   instant resumes_ = instant::min();
   interval pause_ = pause_min; ///< time after the next failure
+  std::int64_t futile_ = 0;    ///< queries of `await` in a row without news
   std::uint64_t bytes_max_ = batch_bytes_max;
 };
 

@@ -41,6 +41,10 @@ public:
                  });
   }
 
+  [[nodiscard]] bool slows_futile_queries() const override {
+    return driver_.slows_futile_queries();
+  }
+
 private:
   /// A host on a client can survive a restore with its lease, but its actors then have states that
   /// the cluster has lost.

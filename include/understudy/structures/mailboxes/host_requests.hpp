@@ -92,7 +92,7 @@ struct take_full : take {
 
   /// A position that has moved far is news, because each repetition passes those messages again.
   [[nodiscard]] bool lacks_news(const reply& got) const {
-    constexpr std::uint64_t passed_max = 64;
+    constexpr std::uint64_t passed_max = 1'024;
     return got.slots.empty() && got.first.empty() && got.pressed.empty()
            && got.seen.turn.value - seen.turn.value < passed_max;
   }

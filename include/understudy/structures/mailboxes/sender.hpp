@@ -79,7 +79,7 @@ public:
       send_batch(now);
     if (reading_.is_free(now) && awaited_ > 0)
       reading_.await(read_answers{id_, seen_}, read_limit,
-                     [this](const auto& got, instant) { on_answers(got); });
+                     [this](const auto& got, instant) { return on_answers(got); });
     return std::min({deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
                      sending_.wake_time(now), reading_.wake_time(now), check_.wake_time(now)});
   }
@@ -204,16 +204,17 @@ private:
     }
   }
 
-  void on_answers(const expected<read_answers::reply>& got) {
+  bool on_answers(const expected<read_answers::reply>& got) {
     if (!got) {
       if (is_final(got.error().code))
         end_awaited(
             fail(errc::outcome_unknown, "the answer cannot be read: " + got.error().detail));
-      return;
+      return false;
     }
     seen_ = got->seen;
     for (const auto& one : got->answers)
       end(one);
+    return !got->answers.empty();
   }
 
   void time_out(ticket number) {

@@ -35,7 +35,7 @@ public:
               host_claims& claims)
       : in_{in}, slots_{slots}, names_{names}, life_{life}, claims_{claims} {}
 
-  /// Each renewal is an entry, and ends the wait of the first reader. So a long silence under a
+  /// Each renewal is an entry, so the first reader soon gets a reply. A long silence under a
   /// held lease means that the node applies nothing. A node that only lags still replies.
   [[nodiscard]] bool is_stalled(instant held_since) const {
     return failed_at_
@@ -84,12 +84,11 @@ private:
                    replied_at_ = time;
                  else if (!contender::is_final(got.error().code))
                    failed_at_ = time;
-                 if (got)
-                   on_newest(*got, time);
+                 return got && on_newest(*got, time);
                });
   }
 
-  void on_newest(work_reply& got, instant now) {
+  bool on_newest(work_reply& got, instant now) {
     seen_ = got.seen;
     in_.version = got.version;
     in_.format = got.format;
@@ -98,7 +97,7 @@ private:
     if (!got.slots.empty())
       follow_placement(got, now);
     if (in_.calls.is_lost())
-      return;
+      return false;
     for (auto& first : got.first) {
       auto& home = slots_.of(first.of.name);
       auto* lane = lane_of(first, home);
@@ -111,6 +110,7 @@ private:
     }
     for (auto& first : got.pressed)
       press(std::move(first), now);
+    return !got.slots.empty() || !got.first.empty() || !got.pressed.empty();
   }
 
   /// Takes a message that the first reader has passed before it was pressed.

@@ -20,13 +20,13 @@ public:
 
   explicit work_query(const host_context& in) : in_{in} {}
 
-  /// Calls `send(query, taker)`. The taker calls `then(expected<reply>, now)`.
+  /// Calls `send(query, taker)`. The taker returns `then(expected<reply>, now)`.
   template <class Send, class Then>
   void ask(const mail::take& what, instant now, Send send, Then then) {
     if (now >= retry_at_)
       since_ = 4;
     const auto take = [this, then, since = since_](auto got, instant time) {
-      then(this->complete(std::move(got), since, time), time);
+      return then(this->complete(std::move(got), since, time), time);
     };
     if (since_ == 4)
       send(mail::take_full{what}, take);
