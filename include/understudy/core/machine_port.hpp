@@ -46,6 +46,7 @@ struct applied_at {
 struct read_at {
   log_index index = {};
   log_time stamp = {};
+  cluster_id cluster = {}; ///< differs after a restore. None in a transaction
 };
 
 namespace detail {

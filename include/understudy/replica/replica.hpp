@@ -109,6 +109,8 @@ public:
       stop(m.image->at.index, "snapshot: " + why.detail, false, out);
       if (why.code == errc::storage_failed || why.code == errc::storage_damaged)
         out.tell(store_failed{why.detail});
+    } else if (const auto& members = m.image->members.content) {
+      cluster_ = members->cluster;
     }
     answer_ready(now, out);
   }
@@ -184,7 +186,7 @@ public:
   /// Reports the entries that were applied since the last call.
   void settle(instant now, outbox& out) {
     tell_outcomes(out);
-    views_.settle(sound() ? machine_.get() : nullptr, {at_.index, stamp_}, now, out);
+    views_.settle(sound() ? machine_.get() : nullptr, {at_.index, stamp_, cluster_}, now, out);
     feed_.settle(at_.index, now, out);
     if (told_ == at_.index)
       return;
@@ -342,6 +344,7 @@ private:
       return tl::unexpected{done.error()};
     }
     sessions_.follow(*c, e.stamp);
+    cluster_ = c->cluster;
     return {};
   }
 
@@ -626,7 +629,7 @@ private:
   [[nodiscard]] expected<bytes> run_query(const bytes& body, bool wants_news) const {
     if (state_ == trust::lost)
       return fail(errc::machine_stopped, failed_->why);
-    const read_at at{at_.index, stamp_};
+    const read_at at{at_.index, stamp_, cluster_};
     expected<bytes> result;
     if (body.text() == wire::barrier_tag)
       return result;
@@ -683,6 +686,7 @@ private:
   std::uint32_t version_ = 1; ///< state machine version that the cluster uses
   log_position at_;
   log_time stamp_;
+  cluster_id cluster_;
   instant founded_at_;
   log_index told_; ///< index of the last `applied_through` notice
   std::vector<outcome> outcomes_;
