@@ -45,6 +45,9 @@ TEST_CASE("the history reads the stored results of each version of mailboxes") {
   const auto full
       = read_as<std::vector<logged::submitting_result>>(mail::finish_submitting{{made}});
   CHECK(full.at(0).command.text() == "charge");
+  const std::vector group{bytes{"charge"}, bytes{"publish"}};
+  CHECK(logged::submitting_result{{}, understudy::detail::command_group::join(group)}.carried()
+        == group);
 }
 
 } // namespace logged_mail_test

@@ -318,8 +318,9 @@ TEST_CASE("a submitted command commits with the state, or fails the attempt") {
           me.submit<hub>(hub::book{-1});
         }).ends_with("its command was refused: a negative count"));
   CHECK(ending([&](const named<hook>& me) {
-          me.submit<totals>(one), me.submit<totals>(one);
-        }).ends_with("a handler submits at most one command"));
+          for (int i = 0; i <= 100; ++i)
+            me.submit<totals>(one);
+        }).ends_with("a handler submits at most 100 commands"));
   CHECK(ending([&](const named<hook>& me) { me.submit<totals>(one), refuse("no"); }) == "no");
   CHECK(bench.query(to_member<totals>(counters<>::get{"sum"})) == 7);
   CHECK(bench.state<hook>("a").value().calls == 3);

@@ -12,6 +12,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/members.hpp>
 
 #include <cstdint>
 #include <optional>
@@ -90,6 +91,14 @@ struct timed_result {
 struct submitting_result {
   timed_result timed = {};
   bytes command = {};
+
+  /// Takes a `command_group` apart.
+  [[nodiscard]] std::vector<bytes> carried() const {
+    const auto part = wire::split_address(command);
+    if (part.member == wire::whole_machine - 1)
+      return wire::decode<std::vector<bytes>>(part.body.view()).value_or(std::vector{command});
+    return command.empty() ? std::vector<bytes>{} : std::vector{command};
+  }
   template <class Archive> void serialize(Archive& archive) { archive(timed, command); }
 };
 

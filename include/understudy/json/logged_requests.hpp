@@ -133,8 +133,8 @@ private:
   }
 
   void add_result(const logged_mail::submitting_result& r) {
-    if (!r.command.empty())
-      add_command(r.command, r.timed.plain.actor);
+    for (const auto& one : r.carried())
+      add_command(one, r.timed.plain.actor);
     add_result(r.timed);
   }
 

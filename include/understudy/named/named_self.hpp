@@ -226,10 +226,12 @@ public:
   /// Applies a command in the entry that stores the result of the open message. `To` is the
   /// combined machine of the host, or the tag of a member. A result of `to_member` needs no `To`.
   ///
-  /// A handler submits at most one command, and gets no reply. If the command is refused, the
-  /// attempt has failed. Needs version 3 of `mailboxes`.
+  /// A handler submits up to 100 commands, and gets no replies. If one is refused, none takes
+  /// effect, and the attempt has failed. So all but the last need members with a cheap `freeze`.
+  /// One command needs version 3 of `mailboxes`, and several need version 4.
   template <class To = void, class Command> void submit(const Command& what) const {
-    own_->submit(detail::submission_of<To>(what));
+    own_->submit(detail::submission_of<To>(what),
+                 detail::can_be_undone<To, Command>() ? nullptr : &typeid(Command));
   }
 
   /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key

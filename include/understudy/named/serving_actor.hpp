@@ -17,6 +17,7 @@
 #include <understudy/named/host_link.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/structures/mailboxes/submission.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -48,8 +49,7 @@ struct open_message {
   std::uint64_t tries = 0;
   bool is_on_trial = false; ///< until its handler has returned
   std::string mistake = {}; ///< the reason to set the message aside
-  std::string refusal = {}; ///< the reason for which its command has failed its `check`
-  bool has_submitted = false;
+  submissions submitted = {};
   std::stop_token stop = {}; ///< of a blocking handler
 };
 
@@ -101,14 +101,9 @@ public:
     }
   }
 
-  void submit(expected<bytes> command) {
-    auto* all = effects_of("submit");
-    if (all && std::exchange(current.has_submitted, true))
-      current.mistake = "a handler submits at most one command";
-    else if (all && command)
-      all->command = std::move(*command);
-    else if (all)
-      current.refusal = command_refusal(command.error().detail);
+  void submit(expected<bytes> command, const std::type_info* lasting) {
+    if (effects_of("submit"))
+      current.submitted.add(std::move(command), lasting);
   }
 
   /// Without `may_stay_open`, the result follows at once, and makes a report needless.
@@ -134,8 +129,10 @@ public:
       return end_with(mail::ending::crashed, {});
     if (!current.mistake.empty())
       return end_with(mail::ending::too_large, current.mistake);
-    if (!current.refusal.empty())
-      return end_with(mail::ending::crashed, current.refusal);
+    auto joined = current.submitted.joined();
+    if (!joined)
+      return end_with(mail::ending::crashed, command_refusal(joined.error().detail));
+    effects->command = std::move(*joined);
     if (effects->erases)
       start(std::nullopt);
     else if (auto now = save(); now.data != stored_.data)

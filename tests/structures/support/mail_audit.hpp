@@ -57,9 +57,9 @@ struct updatable_mailboxes : structures::mailboxes {
   }
 
   carrier::reply apply(const carrier& what, const applied_at& at) {
-    return apply_carrier(what, at, [&](const bytes& submitted) -> expected<void> {
+    return apply_carrier(what, at, [&](std::span<const bytes> submitted) -> expected<void> {
       try {
-        return wire::decode<mail::letter>(submitted.view()).map([&](const mail::letter& one) {
+        return wire::decode<mail::letter>(submitted[0].view()).map([&](const mail::letter& one) {
           mailboxes::apply(one, at);
         });
       } catch (const refusal& refused) {

@@ -13,13 +13,14 @@
 #include <concepts>
 #include <functional>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace understudy::detail {
 
-/// Applies a carried command. After a failure nothing has changed. The command may also change the
-/// member that carries it. It throws only `carried_failure`.
-using carried_applier = std::function<expected<void>(const bytes& command)>;
+/// Applies one or more carried commands. After a failure nothing has changed. A command may also
+/// change the member that carries it. It throws only `carried_failure`.
+using carried_applier = std::function<expected<void>(std::span<const bytes> group)>;
 
 /// The command `M::carrier` has a function `carried()`, which returns its encoded commands. Its
 /// reply has the field `verdicts`, which must not depend on the wording of a refusal.

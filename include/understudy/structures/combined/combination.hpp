@@ -19,9 +19,11 @@
 
 #include <algorithm>
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <exception>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -223,7 +225,8 @@ private:
   template <class Tag>
   [[nodiscard]] static expected<bytes> apply_carrier(const entry_run& run, const bytes& body) {
     run.carried.emplace();
-    const carried_applier each = [&run](const bytes& one) { return apply_carried(run, one); };
+    const carried_applier each
+        = [&run](std::span<const bytes> all) { return apply_group(run, all); };
     return with_carrier<typename Tag::machine, bytes>(
         body, [&](const auto& what) -> expected<bytes> {
           try {
@@ -234,6 +237,26 @@ private:
             return error_of(refused);
           }
         });
+  }
+
+  /// Copies each member that a command before the last can change. Only the submitter checks that
+  /// the copies are cheap, because two builds of one version can differ in that.
+  [[nodiscard]] static expected<void> apply_group(const entry_run& run,
+                                                  std::span<const bytes> all) {
+    transaction<M> before{run.machine, run.at, run.version};
+    for (const auto& one : all.first(all.size() - 1))
+      for_each_in(run.version, [&, to = wire::split_address(one).member]<class Tag>(Tag) {
+        if (to == Tag::number || to == wire::whole_machine)
+          before.template keep<Tag>();
+      });
+    const std::size_t reported = run.carried->applied.size();
+    for (const auto& one : all)
+      if (auto done = apply_carried(run, one); !done) {
+        before.restore_all();
+        run.carried->applied.resize(reported);
+        return done;
+      }
+    return {};
   }
 
   /// Builds with and without a newer command give the same reason for its refusal.

@@ -80,8 +80,7 @@ public:
     static_assert(detail::copied_cheaply<typename Tag::machine>,
                   "`apply` copies the member. If that is cheap, give the member a `freeze()` that "
                   "returns `*this`. Otherwise call `apply_last`");
-    if (auto& kept = std::get<index_in<Tag, tags>>(before_); !kept)
-      kept.emplace(machine_.template member<Tag>());
+    keep<Tag>();
     return step<Tag>(what);
   }
 
@@ -137,6 +136,15 @@ private:
   void undo(const refusal& cause) {
     if (is_final_)
       throw std::logic_error{std::string{"the command refuses after apply_last: "} + cause.what()};
+    restore_all();
+  }
+
+  template <class Tag> void keep() {
+    if (auto& kept = std::get<index_in<Tag, tags>>(before_); !kept)
+      kept.emplace(machine_.template member<Tag>());
+  }
+
+  void restore_all() {
     [this]<class... Tags>(type_list<Tags...>) { (this->template restore<Tags>(), ...); }(tags{});
   }
 

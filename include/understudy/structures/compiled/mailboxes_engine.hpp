@@ -187,7 +187,7 @@ UNDERSTUDY_SEAM mail::finish::reply mailboxes::apply(const mail::finish_timed& c
 }
 
 UNDERSTUDY_SEAM mailboxes::carrier::reply mailboxes::apply(const carrier& c, const applied_at& at) {
-  return apply_carrier(c, at, [](const bytes&) -> expected<void> {
+  return apply_carrier(c, at, [](std::span<const bytes>) -> expected<void> {
     return fail(errc::rejected, "the mailboxes must be a member of a combined machine");
   });
 }
@@ -198,7 +198,9 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
   require_version(3);
   carrier::reply reply;
   const detail::result_submitter submit = [&](const bytes& submitted) {
-    const auto done = apply_carried(submitted);
+    const auto done = all_.format >= 4
+                          ? apply_carried(understudy::detail::command_group::split(submitted))
+                          : apply_carried({&submitted, 1});
     if (!done)
       reply.refusals.back() = done.error().detail.substr(0, mail::reason_bytes_max);
     return done.has_value();

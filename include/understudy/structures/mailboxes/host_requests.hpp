@@ -6,6 +6,7 @@
 
 #include <understudy/core/hex.hpp>
 #include <understudy/core/machine_version.hpp>
+#include <understudy/structures/combined/command_group.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
 #include <chrono>
@@ -160,7 +161,7 @@ struct submitting_result : timed_result {
 };
 
 /// A `finish_timed` whose results can have commands. Each command is applied after its result is
-/// validated, and before that is stored.
+/// validated, and before that is stored. From version 4 on, it can be a `command_group`.
 struct finish_submitting {
   static constexpr structure_version since{3};
   struct reply : finish::reply {
@@ -176,7 +177,8 @@ struct finish_submitting {
     std::vector<bytes> all;
     for (const auto& one : results)
       if (!one.command.empty())
-        all.push_back(one.command);
+        for (auto& part : understudy::detail::command_group::split(one.command))
+          all.push_back(std::move(part));
     return all;
   }
   [[nodiscard]] std::pair<finish, finish::reply> as_older(const reply& got) const {

@@ -2,14 +2,20 @@
 #pragma once
 
 /// \file
-/// Encodes the command that a handler submits with its result.
+/// Encodes the commands that a handler submits with its result.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
+#include <understudy/structures/combined/command_group.hpp>
+#include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/wire/members.hpp>
 
+#include <string>
 #include <type_traits>
+#include <typeinfo>
+#include <utility>
+#include <vector>
 
 namespace understudy::structures::detail {
 
@@ -33,5 +39,49 @@ template <class To, class C> [[nodiscard]] expected<bytes> submission_of(const C
     return {};
   }
 }
+
+/// Returns true if all members that the command can change have cheap copies.
+template <class To, class C> [[nodiscard]] consteval bool can_be_undone() {
+  if constexpr (combined_machine<To>)
+    return understudy::detail::copied_cheaply<To>;
+  else if constexpr (requires { typename To::machine; })
+    return understudy::detail::copied_cheaply<typename To::machine>;
+  else if constexpr (requires { typename C::tag::machine; })
+    return can_be_undone<typename C::tag, C>();
+  else
+    return false; // `submission_of` reports the mistake
+}
+
+/// The commands of one attempt.
+class submissions {
+public:
+  /// `lasting` is the type of the command if it cannot be undone, and null otherwise.
+  void add(expected<bytes> next, const std::type_info* lasting) {
+    constexpr auto most = understudy::detail::command_group::commands_max;
+    if (!all_)
+      return;
+    if (!next)
+      all_ = tl::unexpected{std::move(next.error())};
+    else if (lasting_)
+      all_ = fail(errc::rejected, understudy::detail::readable_name(*lasting_)
+                                      + " cannot be undone: submit it last, or give each member "
+                                        "that it can change a freeze() that returns *this");
+    else if (all_->size() == most)
+      all_
+          = fail(errc::rejected, "a handler submits at most " + std::to_string(most) + " commands");
+    else
+      all_->push_back(std::move(*next));
+    lasting_ = lasting;
+  }
+
+  /// Returns the bytes for `timed_result::command`, or the first failure.
+  [[nodiscard]] expected<bytes> joined() const {
+    return all_.map(understudy::detail::command_group::join);
+  }
+
+private:
+  expected<std::vector<bytes>> all_ = {};
+  const std::type_info* lasting_ = nullptr;
+};
 
 } // namespace understudy::structures::detail
