@@ -28,6 +28,8 @@
 #include <understudy/start/node_remains_engine.hpp>
 #include <understudy/start/start_engine.hpp>
 #include <understudy/start/watch_cursor_engine.hpp>
+#include <understudy/subscribing/compiled/subscribers_engine.hpp>
+#include <understudy/subscribing/compiled/topic_feed_engine.hpp>
 #include <understudy/transport/config_options_engine.hpp>
 #include <understudy/transport/tcp_network_engine.hpp>
 #include <understudy/transport/tcp_options_engine.hpp>

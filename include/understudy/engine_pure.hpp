@@ -20,6 +20,7 @@
 #include <understudy/security/credentials_engine.hpp>
 #include <understudy/status/node_metrics_engine.hpp>
 #include <understudy/status/status_engine.hpp>
+#include <understudy/structures/compiled/event_index_engine.hpp>
 #include <understudy/structures/compiled/keys_engine.hpp>
 #include <understudy/structures/compiled/locks_engine.hpp>
 #include <understudy/structures/compiled/mailboxes_engine.hpp>

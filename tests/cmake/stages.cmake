@@ -11,10 +11,10 @@ understudy_stage(first
   example.orders.kills named.named node.node simulator.short_sweep)
 
 understudy_stage(modules
-  actors.* admin.* api.* client.* containers.* coordination.* core.* examples.* headers.* hostile.*
-  http.* json.* named.* node.* node_program.* observe.* options.* parts.* protocol.* recovery.*
-  replica.* roster.* security.* service.* status.* structures.* style.* testing.* tools.*
-  transport.* wire.*
+  actors.* admin.* api.* client.* containers.* coordination.* core.* examples.* fanout.* headers.*
+  hostile.* http.* json.* named.* node.* node_program.* observe.* options.* parts.* protocol.*
+  recovery.* replica.* roster.* security.* service.* status.* structures.* style.* testing.*
+  tools.* transport.* wire.*
   forwarding.exactly_once membership.evicting membership.monitor_walk membership.plan_walk
   storage.bit_flip storage.crash_matrix storage.disk_fault
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)
@@ -41,5 +41,5 @@ understudy_stage(headers compatibility.job_service_header_only)
 understudy_usual_time(150
   docs.commands docs.tutorial example.cluster_demo.paused example.node.quiet_watcher
   example.node.scale install.* processes.identity processes.ways_to_wait testing.seeds
-  ui.browser)
+  ui.browser ui.chat)
 understudy_usual_time(300 install.consume_fetched model sweep)

@@ -6,6 +6,7 @@
 #include <understudy/named.hpp>
 #include <understudy/parts.hpp>
 #include <understudy/structures/combined.hpp>
+#include <understudy/structures/topics.hpp>
 
 #include <doctest/doctest.h>
 
@@ -67,8 +68,9 @@ struct journal {
 
 struct lines : as_member<1, journal, 2> {};
 struct clerks : as_member<2, mailboxes, 4> {};
+struct news : as_member<3, topics<>> {};
 
-struct office : combined<office, lines, clerks> {
+struct office : combined<office, lines, clerks, news> {
   static constexpr std::uint32_t machine_version = 2;
   struct write : entry_line {};
   using commands = understudy::commands<write>;
@@ -86,8 +88,10 @@ struct clerk {
     std::string author = {};
     int copies = 1; ///< of the text, so that a small message can submit a large command
     bool is_transaction = false;
+    bool publishes = false;
+    bool publishes_last = false;
     template <class Archive> void serialize(Archive& archive) {
-      archive(text, author, copies, is_transaction);
+      archive(text, author, copies, is_transaction, publishes, publishes_last);
     }
 
     [[nodiscard]] entry_line line() const {
@@ -130,10 +134,14 @@ struct censor {
 
 caf::behavior serve(caf::event_based_actor*, const named<clerk>& me) {
   return me.behavior([me](const order& what) {
+    if (what.publishes)
+      me.submit<news>(topics<>::publish{"lines"});
     if (what.is_transaction)
       me.submit<office>(office::write{what.line()});
     else
       me.submit<lines>(what.line());
+    if (what.publishes_last)
+      me.submit<news>(topics<>::publish{"lines"});
     return true;
   });
 }
@@ -142,12 +150,14 @@ struct way {
   const char* name;
   bool is_transaction;
   bool is_submitted;
+  bool publishes = false;
 };
 
 constexpr way all_ways[] = {{"a command of a member", false, false},
                             {"a step of a transaction", true, false},
                             {"a submitted command of a member", false, true},
-                            {"a step of a submitted transaction", true, true}};
+                            {"a step of a submitted transaction", true, true},
+                            {"a submitted command after an event of a topic", false, true, true}};
 
 struct scene : small_cluster<office> {
   explicit scene(const way& chosen) : by{chosen} {}
@@ -166,6 +176,7 @@ struct scene : small_cluster<office> {
       return [shared = result.share()] { return shared.get().map([](const auto&) {}); };
     };
     what.is_transaction = by.is_transaction;
+    what.publishes = by.publishes;
     if (by.is_submitted)
       return waiter(names.request<clerk>(std::to_string(++clerks_used), what));
     return by.is_transaction ? waiter(at.submit(office::write{what.line()}))
@@ -191,6 +202,8 @@ struct scene : small_cluster<office> {
     CHECK_MESSAGE(result.error().detail.find(reason) != std::string::npos, result.error());
     CHECK_FALSE(result.error().detail.starts_with(' '));
     CHECK(stored().size() == 40);
+    CHECK(got(at.member<news>().query(topics<>::get_usage{})).value().events
+          == (by.publishes ? 40 : 0));
   }
 
   [[nodiscard]] std::vector<entry_line> stored() const {
@@ -238,18 +251,28 @@ TEST_CASE("command_bytes_max refuses only the large command on each way") {
   });
 }
 
+TEST_CASE("a submitted command that cannot be undone fails its attempt unless it is the last") {
+  for_each_way([](scene& in) {
+    if (in.by.is_submitted)
+      in.expect_refusal({.publishes_last = true}, {}, "cannot be undone: submit it last");
+  });
+}
+
 TEST_CASE("watchers see each command once and in order on each way") {
   for_each_way([](scene& in) {
     REQUIRE(in.apply_among_others());
     auto whole = in.at.watch({1});
     std::size_t steps = 0;
     std::size_t transactions = 0;
+    std::size_t events = 0;
     while (steps < 41)
       for (const auto batch = got(whole.next(patience)).value(); const auto& one : batch) {
+        events += one.of<news>().size();
         transactions += one.as<office::write>() ? 1 : 0;
         for (const auto& step : one.of<lines>())
           CHECK(step.as<entry_line>()->reply == ++steps);
       }
+    CHECK(events == (in.by.publishes ? 41 : 0));
     CHECK(transactions == (in.by.is_transaction ? 41 : 0));
     auto member = in.add_client().member<lines>().watch({1});
     for (steps = 0; steps < 41;)

@@ -6,6 +6,7 @@
 
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/queue_client.hpp>
+#include <understudy/coordination/topic_client.hpp>
 #include <understudy/named.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/counters.hpp>
@@ -24,6 +25,7 @@
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace ways_to_wait_test {
@@ -50,7 +52,8 @@ struct marks : as_member<1, counters<>, 2> {};
 struct doors : as_member<2, locks<>, 2> {};
 struct jobs : as_member<3, queue<>, 3> {};
 struct bells : as_member<4, mailboxes, 4> {};
-struct site : combined<site, marks, doors, jobs, bells> {};
+struct news : as_member<5, topics<>> {};
+struct site : combined<site, marks, doors, jobs, bells, news> {};
 
 } // namespace ways_to_wait_test
 
@@ -126,6 +129,20 @@ void poll_for_mark(const wait_terms& how, const ending& then) {
   });
 }
 
+void wait_for_event(const wait_terms& how, const ending& then) {
+  const auto take = [once = ending{then}](const topic_batch<>& got) mutable {
+    const auto code = got.ended.code != errc::none ? got.ended.code : got.interrupted.code;
+    if (once && (code != errc::none || !got.events.empty()))
+      std::exchange(once, nullptr)(code);
+  };
+  topic_client{how.at.member<news>()}.subscribe({}, {.topic = "a", .from_oldest = true}, take,
+                                                how.stop);
+}
+
+void publish_event(const wait_terms& how, std::uint64_t) {
+  REQUIRE(got(how.at.member<news>().submit(topics<>::publish{"a"})));
+}
+
 void set_mark(const wait_terms& how, std::uint64_t) {
   REQUIRE(got(how.at.member<marks>().submit(counters<>::add{"mark"})));
 }
@@ -167,6 +184,7 @@ std::vector<way> all_ways() {
           {"a reply", wait_for_reply, ring_bell, in_mailboxes, 5s, true},
           {"a lock", wait_for_door, open_door, at_door, 5s},
           {"a job", wait_for_job, push_jobs, at_queue, 5s},
+          {"a topic", wait_for_event, publish_event},
           {"a named actor", wait_for_bell, ring_bell}};
 }
 

@@ -12,6 +12,7 @@
 #include <understudy/api/side_thread.hpp>
 #include <understudy/coordination/lease_clock.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/shared_for.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -29,20 +30,7 @@ namespace understudy::structures::detail {
 
 using understudy::detail::side_thread;
 
-/// Returns the `T` that exists for `key` in this process, or else the result of `make()`.
-template <class T, class Key>
-[[nodiscard]] std::shared_ptr<T> shared_for(const Key& key,
-                                            const std::function<std::shared_ptr<T>()>& make) {
-  static std::mutex mutex;
-  static std::map<Key, std::weak_ptr<T>> all;
-  const std::lock_guard lock{mutex};
-  if (auto found = all[key].lock())
-    return found;
-  std::erase_if(all, [](const auto& one) { return one.second.expired(); });
-  auto made = make();
-  all[key] = made;
-  return made;
-}
+using understudy::detail::shared_for;
 
 /// The tasks of a keeper. It is thread-safe, and may outlive the keeper and its actor system.
 class lease_agenda {

@@ -10,6 +10,7 @@
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/key_spelling.hpp>
 #include <understudy/structures/lease.hpp>
+#include <understudy/structures/rising_numbers.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
@@ -31,22 +32,6 @@ namespace detail {
     return std::nullopt;
   return std::string{name} + " is 0, but must be a random id";
 }
-
-/// Numbers that rise, also after a restore. A number is at least the index of its entry, and a
-/// restored log skips more indexes than the lost log can have had.
-class rising_numbers {
-public:
-  [[nodiscard]] std::uint64_t draw(const applied_at& at) {
-    return last_ = std::max(last_ + 1, at.index.value);
-  }
-
-  [[nodiscard]] std::uint64_t last() const { return last_; }
-
-  template <class Archive> void serialize(Archive& archive) { archive(last_); }
-
-private:
-  std::uint64_t last_ = 0;
-};
 
 } // namespace detail
 

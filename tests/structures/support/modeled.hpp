@@ -6,7 +6,8 @@
 ///
 /// A model is the simplest code with the same behavior. It has `apply` and `query` for the
 /// structure's requests, `serialize`, and the structure's `due`, `expire` and `end_session`. Both
-/// must refuse the same requests, but their reasons may differ.
+/// must refuse the same requests, but their reasons may differ. A model may lack the one query
+/// that it names as `unmodeled`.
 
 #include <understudy/change.hpp>
 #include <understudy/machine.hpp>
@@ -79,7 +80,8 @@ template <class Structure, class Model> struct modeled : testing::tally {
 
   template <query_of<Structure> Q> typename Q::reply query(const Q& what, read_at at) const {
     const auto real = attempt([&] { return detail::ask_of(structure, what, at); });
-    compare(typeid(Q), real, attempt([&] { return detail::ask_of(model, what, at); }));
+    if constexpr (!requires { requires std::is_same_v<Q, typename Model::unmodeled>; })
+      compare(typeid(Q), real, attempt([&] { return detail::ask_of(model, what, at); }));
     if (!real)
       refuse(real.error().detail);
     return *real;

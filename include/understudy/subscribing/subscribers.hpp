@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Passes the batches of a subscription to a callback or an actor, for any type of payload.
+
+#include <understudy/api/caf_version.hpp>
+#include <understudy/api/deferred_call.hpp>
+#include <understudy/core/seam.hpp>
+#include <understudy/subscribing/topic_feed.hpp>
+
+#include <functional>
+#include <memory>
+#include <stop_token>
+
+namespace understudy::detail {
+
+/// Returns the value for `shared_event::decoded`.
+using event_decoder = expected<std::shared_ptr<const void>> (*)(const shared_event&);
+
+struct subscription_order {
+  std::shared_ptr<topic_feed> feed;
+  subscription_terms terms; ///< without `take`
+  event_decoder decode;
+};
+
+/// Sends `batch` from `self` as a request, and calls `then` after the reply.
+using batch_asker = void (*)(caf::event_based_actor& self, const caf::actor& to, event_batch batch,
+                             std::function<void()> then);
+
+UNDERSTUDY_SEAM void subscribe_callback(subscription_order what, executor on,
+                                        std::function<void(event_batch)> callback,
+                                        const std::stop_token& stop);
+
+/// Returns the actor that sends the batches.
+UNDERSTUDY_SEAM caf::actor subscribe_actor(subscription_order what, caf::actor_system& system,
+                                           const caf::actor& to, batch_asker ask_with);
+
+} // namespace understudy::detail
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/subscribing/compiled/subscribers_engine.hpp>
+#endif
