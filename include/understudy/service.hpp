@@ -95,6 +95,19 @@ public:
     run_->port->route(std::move(method), std::move(path), std::move(handler), options);
   }
 
+  /// Returns a function with which an own route streams a topic of the member `Tag`. A state
+  /// machine that is `topics` itself needs no tag.
+  template <class Tag = void> [[nodiscard]] web::topic_streamer topic_streamer() const {
+    if constexpr (std::is_void_v<Tag>) {
+      static_assert(detail::any_topics<M>, "name the tag of the member with topics");
+      return run_->port->topic_streamer();
+    } else {
+      static_assert(member_tag_of<Tag, M> && detail::any_topics<typename Tag::machine>,
+                    "the tag must name a member with topics");
+      return run_->port->topic_streamer(Tag::number);
+    }
+  }
+
   /// Returns a function that stops the service as SIGTERM does. Any thread may call it until
   /// `run_service` returns.
   [[nodiscard]] std::function<void()> stopper() const { return run_->stop; }

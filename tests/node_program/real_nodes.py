@@ -47,12 +47,12 @@ def free_port():
 
 
 class Node:
-    def __init__(self, *flags, **how):
+    def __init__(self, *flags, http_port=0, **how):
         self.link = f'127.0.0.1:{free_port()}'
         self.log = tempfile.NamedTemporaryFile('r')
         with open(self.log.name, 'a') as log:
             self.process = subprocess.Popen(
-                [NODE, '--listen', self.link, '--http', '127.0.0.1:0', '--drain', '0',
+                [NODE, '--listen', self.link, '--http', f'127.0.0.1:{http_port}', '--drain', '0',
                  '--no-polling', *flags], stderr=log, **how)
         serving = until(self.logged_ports)
         self.port, self.admin_url = int(serving[1]), f'http://{serving[2]}'

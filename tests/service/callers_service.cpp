@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The service of the test `callers_service`. Each booking changes an account, and queues a job.
+// The service of the tests `callers_service` and `topics`. Each booking changes an account, queues
+// a job, and publishes an event.
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/queue.hpp>
+#include <understudy/structures/topics.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -49,8 +51,9 @@ struct account {
 
 struct jobs : understudy::as_member<1, structures::queue<>, 3> {};
 struct accounts : understudy::as_member<2, structures::mailboxes, 4> {};
+struct news : understudy::as_member<3, structures::topics<>> {};
 
-struct bank : understudy::combined<bank, jobs, accounts> {
+struct bank : understudy::combined<bank, jobs, accounts, news> {
   struct publish {
     using reply = structures::mail::message_number;
     std::string to;
@@ -70,6 +73,7 @@ caf::behavior serve(caf::event_based_actor*, const structures::named<account>& m
     if (me.state().balance + what.cents < 0)
       understudy::refuse("the balance is " + std::to_string(me.state().balance));
     me.submit<jobs>(structures::queue<>::push{"booked", what.event});
+    me.submit<news>(structures::topics<>::publish{"account/" + std::string{me.name()}, what.event});
     return me.state().balance += what.cents;
   };
   return me.behavior(on_book, [me](account::stall) { static_cast<void>(me.retry_later(1h)); });
@@ -80,10 +84,18 @@ int main(int argc, char** argv) {
     const auto kind = structures::kind<account>(serve);
     here.keep(
         structures::spawn_host(here.system(), here.node().member<accounts>(), {kind}).value());
+    const auto stream = here.topic_streamer<news>();
+    const auto follow = [stream](const auto& asked, const understudy::web::http_reply& reply) {
+      if (asked.parameter("ticket") != "of-acme") // look up a ticket or a cookie here
+        return reply({.status = 403, .body = "{}"});
+      stream("acme/" + asked.path.substr(6), asked, reply);
+    };
+    here.route("GET", "/mine/*", follow, {.checks_callers = true});
   };
   understudy::service_options options;
   options.admin.api = understudy::describe<bank, account>();
-  options.admin.offers
-      = {"publish", "jobs.list", "account/book", "account/stall", "account/get_balance"};
+  options.admin.offers = {"publish",         "jobs.list",           "account/book",
+                          "account/stall",   "account/get_balance", "/topics/account/*",
+                          "news:/topics/all"};
   return understudy::run_service<bank>(argc, argv, start, options);
 }

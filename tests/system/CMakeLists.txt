@@ -64,6 +64,8 @@ understudy_program(callers_service understudy_public_code)
 target_link_libraries(callers_service PRIVATE understudy::compiled_service)
 understudy_test(example.callers_service
   "${tests}/service/callers_service" $<TARGET_FILE:callers_service> ${nodectl})
+understudy_test(processes.topics
+  "${tests}/service/topics" $<TARGET_FILE:callers_service> ${nodectl})
 understudy_test(processes.ways_to_wait
   "${tests}/service/ways_to_wait" ${node} $<TARGET_FILE:callers_service>)
 
@@ -103,9 +105,10 @@ endif()
 understudy_test(example.cluster_demo.paused
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
 understudy_test(ui.browser "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
+understudy_test(ui.chat "${tests}/ui/chat" $<TARGET_FILE:chat>)
 understudy_test(example.node.readers "${tests}/node_program/readers" ${node})
 understudy_test(example.node.openapi "${tests}/node_program/openapi" ${node})
-set_tests_properties(example.cluster_demo ui.browser PROPERTIES RUN_SERIAL ON)
+set_tests_properties(example.cluster_demo ui.browser ui.chat PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS store scale quiet_watcher limits proxy)
   understudy_test(example.node.${script} "${tests}/node_program/${script}" ${node})

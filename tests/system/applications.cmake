@@ -1,7 +1,8 @@
 # Runs the examples of services and extensions, and compiles mistakes and the code of the manual.
 
 understudy_glob(examples "${PROJECT_SOURCE_DIR}/examples" services/*.cpp extending/*.cpp)
-list(REMOVE_ITEM examples services/bank.cpp services/job_service.cpp) # these need a cluster
+# These need a cluster.
+list(REMOVE_ITEM examples services/bank.cpp services/chat.cpp services/job_service.cpp)
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
   if(TARGET ${name})

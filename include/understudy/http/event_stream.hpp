@@ -48,7 +48,8 @@ namespace understudy::web {
                                                                const http_answer& answer) {
   const bool is_passing = answer.status == 503 || answer.status == 504;
   if (!is_passing || asked.method != "GET"
-      || (asked.path != "/watch" && asked.path != "/ui/events" && asked.path != "/admin/events")
+      || (asked.path != "/watch" && asked.path != "/ui/events" && asked.path != "/admin/events"
+          && !asked.path.starts_with("/topics/"))
       || !accepts_events(asked))
     return std::nullopt;
   return event_answer("retry: 1000\n" + failure_event(answer));

@@ -17,8 +17,11 @@
 
 namespace understudy::web::detail {
 
+/// Begins the offer of a topic, and its path.
+inline constexpr std::string_view topics_path = "/topics/";
+
 struct catalog_entry {
-  enum class sort : std::uint8_t { command, query, message };
+  enum class sort : std::uint8_t { command, query, message, stream };
 
   std::string name = {}; ///< such as `place`, `stock.get` or `order/cancel`
   sort is = sort::command;
@@ -26,8 +29,8 @@ struct catalog_entry {
   std::size_t tag = 0;
   std::uint32_t since = 1;
   wire::detail::shared_description fields = nullptr;
-  wire::detail::shared_description reply = nullptr; ///< null: a message without a reply
-  std::string structure = {}; ///< `mailboxes`, `queue` or `locks`, if the request is theirs
+  wire::detail::shared_description reply = nullptr; ///< of a stream: the payload. May be null
+  std::string structure = {}; ///< `mailboxes`, `queue`, `locks` or `topics`, or empty
   bool for_operators = true;  ///< false: only the holder of a lease may send it
   /// Set for a message, because `mailboxes` accepts any bytes.
   expected<void> (*check)(const bytes& message) = nullptr;
@@ -72,6 +75,9 @@ struct catalog {
   /// Returns a member with `mailboxes`. The only such member needs no name.
   [[nodiscard]] expected<named_member> find_mailboxes(std::string_view name) const;
 
+  /// Returns the stream of a member with `topics`. The only such member needs no name.
+  [[nodiscard]] expected<catalog_entry> find_topics(std::string_view name) const;
+
   /// Returns the kind of the actor KIND/NAME, or null.
   [[nodiscard]] const kind* kind_of(std::string_view address) const {
     for (const auto& one : kinds)
@@ -86,6 +92,7 @@ struct catalog {
   std::vector<catalog_entry> requests = {};
   std::vector<kind> kinds = {};
   std::vector<named_member> mailboxes = {};
+  std::vector<catalog_entry> streams = {}; ///< one for each member with `topics`, under its name
 };
 
 } // namespace understudy::web::detail

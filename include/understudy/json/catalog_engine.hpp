@@ -46,6 +46,35 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
   }
 }
 
+/// Adds the stream of a member if it has `topics`.
+inline void add_stream(catalog& to, const std::string& name, const std::string& prefix) {
+  const auto named = [&](const char* request) {
+    return std::ranges::find_if(to.requests, [&](const auto& one) {
+      return one.name == prefix + request && one.structure == "topics";
+    });
+  };
+  const auto fetch = named("fetch_events");
+  if (fetch == to.requests.end() || fetch->tag != 0)
+    return;
+  catalog_entry made{name, catalog_entry::sort::stream, fetch->member};
+  if (const auto one = named("publish"); one != to.requests.end() && !one->fields->parts.empty())
+    made.reply = {one->fields, &one->fields->parts.back()};
+  to.streams.push_back(std::move(made));
+}
+
+/// Returns the stream for an offer such as `/topics/news`, or `tag:/topics/room/*`.
+[[nodiscard]] inline expected<catalog_entry> stream_for(const catalog& all,
+                                                        const std::string& offer) {
+  const auto begin = offer.find('/');
+  if (offer.size() == begin + topics_path.size())
+    return fail(errc::invalid_option,
+                "'" + offer + "' must end with the name of a topic, or with *");
+  return all.find_topics(offer.substr(0, begin > 0 ? begin - 1 : 0)).map([&](catalog_entry found) {
+    found.name = offer.substr(begin);
+    return found;
+  });
+}
+
 /// A member whose tag repeats the name of an earlier tag ends with its number.
 inline void add_member(catalog& to, const understudy::detail::member_row& member, json_form shown,
                        std::set<std::string>& names) {
@@ -65,6 +94,7 @@ inline void add_member(catalog& to, const understudy::detail::member_row& member
         return one.name == prefix + "send" && one.structure == "mailboxes";
       }))
     to.mailboxes.push_back({name, member.number});
+  add_stream(to, name, prefix);
 }
 
 UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service) {
@@ -135,7 +165,8 @@ catalog::offer(const std::vector<std::string>& names) const {
       = [](const std::string& why) { return fail(errc::invalid_option, "admin.offers: " + why); };
   std::vector<catalog_entry> offered;
   for (const auto& name : names) {
-    auto found = find(name);
+    const bool is_stream = (':' + name).find(':' + std::string{topics_path}) != name.npos;
+    auto found = is_stream ? stream_for(*this, name) : find(name);
     if (!found)
       return refusal(found.error().detail);
     if (found->structure == "mailboxes")
@@ -160,6 +191,17 @@ catalog::find_mailboxes(std::string_view name) const {
   return fail(errc::invalid_option, names.empty()
                                         ? "the state machine has no mailboxes"
                                         : "name one of the members with mailboxes:" + names);
+}
+
+UNDERSTUDY_SEAM expected<catalog_entry> catalog::find_topics(std::string_view name) const {
+  std::string names;
+  for (const auto& one : streams) {
+    if (one.name == name || (name.empty() && streams.size() == 1))
+      return one;
+    names += " '" + one.name + "'";
+  }
+  return fail(errc::invalid_option, names.empty() ? "the service describes no topics"
+                                                  : "name one of the members with topics:" + names);
 }
 
 [[nodiscard]] inline std::string entry_json(const catalog_entry& entry) {

@@ -65,7 +65,7 @@ struct member_row {
   const std::type_info* tag = nullptr; ///< null: the requests of the state machine itself
   std::uint16_t number = wire::adopted_member;
   request_table (*requests)() = nullptr; ///< null: they are not described
-  bool lacks_payload = false; ///< `requests` is of `queue<>`, but the member has another payload
+  bool lacks_payload = false; ///< `requests` is for strings, but the member has another payload
 };
 
 template <class M> [[nodiscard]] request_table requests_of() {
@@ -87,9 +87,13 @@ template <class M>
 concept named_queues = has_requests_of<M, typename M::own_queue_requests>
                        && std::same_as<decltype(M::own_queue_requests::count::key), std::string>;
 
+/// Topics with any payload.
+template <class M>
+concept any_topics = has_requests_of<M, typename M::own_topic_requests>;
+
 template <class M, bool Described>
 consteval member_row member_row_of(const std::type_info* tag = nullptr, std::uint16_t number = 0) {
-  if constexpr (plain_structure<M> || (!Described && named_queues<M>))
+  if constexpr (plain_structure<M> || (!Described && (named_queues<M> || any_topics<M>)))
     return {tag, number, requests_of_structure<typename M::structure_for_strings>,
             !plain_structure<M>};
   else if constexpr (Described)

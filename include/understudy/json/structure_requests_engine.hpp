@@ -13,6 +13,7 @@
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/map.hpp>
 #include <understudy/structures/queue.hpp>
+#include <understudy/structures/topics.hpp>
 #endif
 
 namespace understudy::detail {
@@ -28,6 +29,7 @@ template request_table requests_of_structure<structures::locks<>>();
 template request_table requests_of_structure<structures::mailboxes>();
 template request_table requests_of_structure<structures::map<std::string, std::string>>();
 template request_table requests_of_structure<structures::queue<>>();
+template request_table requests_of_structure<structures::topics<>>();
 #endif
 
 } // namespace understudy::detail

@@ -13,12 +13,15 @@
 
 namespace understudy::web::detail {
 
-/// Returns the structure that declares a request, for any key and payload, if it has leases.
+/// Returns the structure that declares a request, for any key and payload, if it has rules here.
 [[nodiscard]] inline std::string structure_of(const std::type_info& request) {
   const auto name = understudy::detail::readable_name(request);
   const auto is_in = [&](const char* scope) {
     return name.starts_with(std::string{"understudy::structures::"} + scope);
   };
+  if (is_in("topics<") || is_in("detail::topic_requests::")
+      || name == "understudy::detail::fetch_events")
+    return "topics";
   return is_in("mail::")            ? "mailboxes"
          : is_in("queue_requests<") ? "queue"
          : is_in("locks<")          ? "locks"
@@ -30,11 +33,13 @@ namespace understudy::web::detail {
   return std::ranges::count(all, name) > 0;
 }
 
-/// Returns true if a request of a queue has the same bytes and the same reply with each payload.
+/// Returns true if a request of a queue or of topics has the same bytes and reply with each
+/// payload.
 [[nodiscard]] inline bool ignores_payload(std::string_view request) {
-  return is_among(request, {"revive", "erase", "set_limits", "purge", "revive_all", "set_paused",
-                            "count", "get_usage", "list_queues", "describe_queue",
-                            "describe_queues", "describe_job"});
+  return is_among(request,
+                  {"revive", "erase", "set_limits", "purge", "revive_all", "set_paused", "count",
+                   "get_usage", "list_queues", "describe_queue", "describe_queues", "describe_job",
+                   "fetch_events", "newest", "list_topics"});
 }
 
 /// Returns false for the requests of hosts, senders and lease keepers. From an operator, these
@@ -45,6 +50,8 @@ namespace understudy::web::detail {
     return is_among(request, {"revive", "erase", "raise_version", "set_limits", "erase_names",
                               "read_states", "list_aside", "get_usage", "list_names", "list_oldest",
                               "describe_name", "set_key_limits", "get_key_usage"});
+  if (structure == "topics")
+    return request != "fetch_events";
   if (structure == "queue")
     return ignores_payload(request)
            || is_among(request,

@@ -27,6 +27,10 @@ class io_loop;
 /// reply, and the request is valid until then. An exception or a dropped reply gives status 500.
 using route_handler = std::function<void(const http_request&, http_reply)>;
 
+/// Answers a request of a `route_handler` with the server-sent events of a topic. Any thread may
+/// call it.
+using topic_streamer = std::function<void(std::string topic, const http_request&, http_reply)>;
+
 struct route_options {
   /// The handler authenticates its callers, as a webhook does. So the port demands no token.
   bool checks_callers = false;
@@ -80,7 +84,7 @@ struct admin_options {
   /// The result of `describe`. Without it, the ports know only the ready-made structures.
   service_description api = {};
   /// The requests that the second port takes as JSON, such as `place`, `stock.get` or
-  /// `order/cancel`.
+  /// `order/cancel`. It streams the topics of `/topics/news` or `/topics/room/*`.
   std::vector<std::string> offers = {};
 };
 

@@ -19,6 +19,7 @@
 #include <understudy/node.hpp>
 #include <understudy/service/admin_options.hpp>
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -57,6 +58,8 @@ public:
   /// `*` is a prefix. The probes and the offered requests go first, and then the earliest route.
   void route(std::string method, std::string path, web::route_handler handler,
              web::route_options options = {});
+  /// Returns the streams of the `topics` in the member with this number; 0: the state machine.
+  [[nodiscard]] web::topic_streamer topic_streamer(std::uint16_t member = 0) const;
   /// Destroys the handlers of all routes.
   void drop_routes();
 

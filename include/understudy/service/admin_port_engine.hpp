@@ -229,6 +229,18 @@ UNDERSTUDY_SEAM void admin_port::route(std::string method, std::string path,
   });
 }
 
+UNDERSTUDY_SEAM web::topic_streamer admin_port::topic_streamer(std::uint16_t member) const {
+  return [member, all = parts_.get(), post = parts_->loop.executor()](
+             std::string topic, const web::http_request& asked, web::http_reply reply) {
+    post([member, all, topic = std::move(topic), asked, reply = std::move(reply)] {
+      if (all->served)
+        all->served->data().stream(member, topic, asked, reply);
+      else
+        reply(web::error_answer("stopped", "the node has stopped"));
+    });
+  };
+}
+
 UNDERSTUDY_SEAM void admin_port::drop_routes() {
   parts_->loop.call([&] { parts_->drop_routes(); });
 }

@@ -11,6 +11,8 @@
 #include <understudy/service/history_pages.hpp>
 #include <understudy/service/json_calls.hpp>
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,10 +57,22 @@ public:
       {"GET", data + "history", false, "", to(&data_routes::show_history),
        "`from`, `to`, `request`, `actor`, `all`, `timeout`",
        "returns a page of the commands since this node's newest snapshot"},
+      {"GET", data + "topics/", true, "TOPIC", to(&data_routes::follow), "`member`, `after`",
+       "streams the events of a topic", {.gives = "events", .headers = {"Last-Event-ID"}}},
       {"POST", "/admin/raise-kinds", false, "", to(&data_routes::raise_kinds),
        "`member`, `version`, `timeout`",
        "allows a version of the kinds that all hosts know", {.required = {"version"}}}};
     // clang-format on
+  }
+
+  /// Streams a topic for a route of the application.
+  void stream(std::uint16_t member, const std::string& topic, const http_request& asked,
+              const http_reply& reply) const {
+    const auto found = std::ranges::find(all_.streams, member, &catalog_entry::member);
+    if (found == all_.streams.end())
+      return reply(
+          error_answer("internal", "the member " + std::to_string(member) + " has no topics"));
+    node_.stream(*found, topic, asked, reply);
   }
 
 private:
@@ -123,6 +137,13 @@ private:
 
   void show_aside(const http_request& asked, const http_reply& reply) {
     ask_mailboxes("list_aside", "after", value_of(asked, "after").value_or("0"), asked, reply);
+  }
+
+  void follow(const http_request& asked, const http_reply& reply) {
+    const auto entry = only_parameters(asked, {"member", "after"}).and_then([&] {
+      return all_.find_topics(asked.parameter("member").value_or(""));
+    });
+    entry ? node_.stream(*entry, rest_of(asked), asked, reply) : reply(error_answer(entry.error()));
   }
 
   void show_history(const http_request& asked, const http_reply& reply) {

@@ -13,6 +13,7 @@
 #include <understudy/http/session_routes.hpp>
 #include <understudy/json/catalog.hpp>
 #include <understudy/service/any_node.hpp>
+#include <understudy/service/topic_stream.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -98,6 +99,12 @@ public:
       ask(entry, std::move(address), asked, parameters, std::move(reply));
     else
       tell(entry, std::move(address), asked, parameters, std::move(reply));
+  }
+
+  /// Replies with the events of a topic. It reads the parameter `after`, and ignores all others.
+  void stream(const catalog_entry& entry, std::string topic, const http_request& asked,
+              http_reply reply) const {
+    topic_stream::open(*node_, post_, entry, std::move(topic), asked, std::move(reply));
   }
 
   void send(request_body what, interval limit, reply_taker then) {

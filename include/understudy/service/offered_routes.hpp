@@ -23,7 +23,7 @@ class offered_routes {
 public:
   explicit offered_routes(std::vector<catalog_entry> offers) : offers_{std::move(offers)} {
     for (const auto& one : offers_)
-      routes_.push_back(route_of(one));
+      routes_.push_back(one.is == sort::stream ? stream_route_of(one) : route_of(one));
     const catalog_entry* const none = nullptr;
     if (std::ranges::count(offers_, sort::command, &catalog_entry::is) > 0)
       routes_.insert(routes_.end(),
@@ -76,6 +76,8 @@ public:
     else if (message != offers_.end())
       node.call_actor(*message, std::move(to.address), asked, call_parameters{asked},
                       std::move(reply));
+    else if ((*found)->serve && (*found)->serve->is == sort::stream)
+      stream(node, *(*found)->serve, asked, std::move(reply));
     else if ((*found)->serve)
       node.call(*(*found)->serve, asked, std::move(reply));
     else if ((*found)->method != "GET")
@@ -105,6 +107,25 @@ private:
           || (one.serve && one.serve->name == to.request))
         return &one;
     return nullptr;
+  }
+
+  static void stream(json_calls& node, const catalog_entry& entry, const http_request& asked,
+                     http_reply reply) {
+    if (const auto good = only_parameters(asked, {"after"}); !good)
+      return reply(error_answer(good.error()));
+    node.stream(entry, asked.path.substr(topics_path.size()), asked, std::move(reply));
+  }
+
+  [[nodiscard]] static route stream_route_of(const catalog_entry& entry) {
+    const bool is_prefix = entry.name.ends_with('*');
+    return {.method = "GET",
+            .path = entry.name.substr(0, entry.name.size() - (is_prefix ? 1 : 0)),
+            .prefix = is_prefix,
+            .rest = is_prefix ? "NAME" : "",
+            .serve = &entry,
+            .parameters = "`after`",
+            .help = "streams the events of the topic",
+            .shape = {.gives = "events", .headers = {"Last-Event-ID"}}};
   }
 
   [[nodiscard]] static route route_of(const catalog_entry& entry) {
@@ -145,7 +166,7 @@ private:
         openapi_answer("understudy service", routes_, {http_sessions::opened_type()}).body);
     schema_maker schemas;
     for (const auto& one : routes_)
-      if (one.serve)
+      if (one.serve && one.serve->is != sort::stream)
         add_types(all["paths"][one.path]["post"], *one.serve, schemas);
     all["components"]["schemas"].update(schemas.components);
     return {.body = dump(all)};

@@ -110,6 +110,8 @@ public:
     return cluster_;
   }
 
+  [[nodiscard]] const detail::data_routes& data() const { return data_; }
+
   const any_node node;
   detail::handler_table handlers;
 

@@ -70,10 +70,12 @@ public:
     return found;
   }
 
-  [[nodiscard]] std::string mailboxes() {
-    const auto all = members_with("mailboxes");
+  [[nodiscard]] std::string mailboxes() { return only_member_with("mailboxes"); }
+
+  [[nodiscard]] std::string only_member_with(const std::string& structure) {
+    const auto all = members_with(structure);
     if (all.size() > 1)
-      refuse("several members have mailboxes; choose one with --member");
+      refuse("several members have " + structure + "; choose one with --member");
     return all.front();
   }
 

@@ -13,6 +13,7 @@
 #include "history.hpp"
 #include "options.hpp"
 #include "tables.hpp"
+#include "topic_follower.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -29,7 +30,8 @@ class data_commands {
 public:
   data_commands(const options& told, admin_client& nodes, std::istream& in, std::ostream& out,
                 std::ostream& err)
-      : told_{told}, data_{told.data}, service_{told, nodes, err}, in_{in}, out_{out}, err_{err} {}
+      : told_{told}, data_{told.data}, nodes_{nodes}, service_{told, nodes, err}, in_{in},
+        out_{out}, err_{err} {}
 
   [[nodiscard]] exit_code run() {
     const std::map<std::string_view, void (data_commands::*)()> all{
@@ -45,6 +47,9 @@ public:
         {"erase-aside", &data_commands::settle_aside},
         {"erase-actors", &data_commands::erase_actors},
         {"raise-kinds", &data_commands::raise_kinds},
+        {"topics", &data_commands::list_topics},
+        {"follow", &data_commands::follow_topic},
+        {"erase-topics", &data_commands::erase_topics},
         {"queues", &data_commands::list_queues}};
     try {
       (this->*all.at(told_.command))();
@@ -90,6 +95,8 @@ private:
       confirm("up to " + std::to_string(count_jobs(member, given)) + " jobs");
     if (own_name == "mailboxes.erase_names")
       service_.refuse("use erase-actors, which counts the actors first");
+    if (own_name == "topics.erase")
+      service_.refuse("use erase-topics, which counts the topics first");
     const auto usage = given.is == json_tree::kind::object ? usage_query_for(entry) : "";
     auto got = call_and_print(usage.empty() ? body : with_present_limits(given, usage).dump());
     while (has_steps && got["cursor"].text != "0")
@@ -356,6 +363,50 @@ private:
     return '"' + name + suffix + "\":" + from["key" + suffix].dump();
   }
 
+  // -- topics -------------------------------------------------------------------------------------
+
+  void list_topics() {
+    std::vector<std::vector<std::string>> rows{{"TOPIC", "EVENTS", "BYTES", "NEWEST"}};
+    each_topic([&](const json_tree& one) {
+      add(one,
+          {escaped(one.bytes_in("topic")), one["events"].dump(), one["bytes"].dump(),
+           printable(one["newest"].text)},
+          rows);
+    });
+    out_ << (told_.keys.as_json ? "" : table(rows));
+  }
+
+  void each_topic(const item_taker& use) {
+    const auto query = service_.only_member_with("topics") + "list_topics";
+    for (std::string after; out_;) {
+      const auto page = service_.reply_to(query, bytes_field("prefix", address()) + ','
+                                                     + bytes_field("after", after));
+      std::ranges::for_each(page["items"].items, use);
+      if (page["has_more"].text != "true" || page["items"].items.empty())
+        return;
+      after = page["items"].items.back().bytes_in("topic");
+    }
+  }
+
+  void follow_topic() { topic_follower{told_, nodes_, out_, err_}.run(); }
+
+  void erase_topics() {
+    auto fields = bytes_field("topic", address());
+    if (!data_.name) {
+      std::uint64_t count = 0;
+      each_topic([&](const json_tree&) { ++count; });
+      if (count == 0)
+        service_.refuse("no topic begins with " + escaped(address()), exit_code::unmet);
+      confirm(std::to_string(count) + " topics that begin with " + escaped(address()));
+      fields += R"(,"is_prefix":true)";
+    }
+    for (bool has_more = true; has_more;) {
+      const auto done = service_.reply_to(service_.only_member_with("topics") + "erase", fields);
+      out_ << "erased " << done["events"].dump() << " events" << std::endl;
+      has_more = done["has_more"].text == "true";
+    }
+  }
+
   // -- the terminal -------------------------------------------------------------------------------
 
   void confirm(const std::string& things) {
@@ -377,6 +428,7 @@ private:
 
   const options& told_;
   const data_options& data_;
+  admin_client& nodes_;
   data_client service_;
   std::istream& in_;
   std::ostream& out_;

@@ -31,6 +31,8 @@ struct data_options {
   std::optional<std::uint64_t> from = {}; ///< the first entry for `history`
   std::optional<std::uint64_t> to = {};
   std::string actor = {};
+  std::string after = {}; ///< the cursor for `follow`
+  std::optional<std::uint64_t> count = {};
   bool follows = false;
   bool only_stuck = false;
   bool all = false;
@@ -38,9 +40,10 @@ struct data_options {
 };
 
 [[nodiscard]] inline bool is_data_command(std::string_view name) {
-  constexpr std::array<std::string_view, 13> all{
-      "api",         "call",         "send",        "actors", "actor",   "aside",        "revive",
-      "erase-aside", "erase-actors", "raise-kinds", "queues", "history", "finish-update"};
+  constexpr std::array<std::string_view, 16> all{
+      "api",           "call",        "send",         "actors",      "actor",  "aside",
+      "revive",        "erase-aside", "erase-actors", "raise-kinds", "queues", "history",
+      "finish-update", "topics",      "follow",       "erase-topics"};
   return std::ranges::count(all, name) > 0;
 }
 
@@ -55,6 +58,33 @@ inline void add_history(CLI::App& app, data_options& o, key_options& common) {
       ->type_name("KIND/NAME");
   history->add_flag("--all", o.all, "also the routine commands of the hosts of named actors");
   history->add_flag("--json", common.as_json, "print a JSON object on each line");
+}
+
+inline void add_topic_commands(CLI::App& app, data_options& o, key_options& common) {
+  auto* list = app.add_subcommand("topics", "print the topics, with the numbers of their events");
+  auto* follow = app.add_subcommand("follow", "print the events of a topic as they arrive");
+  auto* erase = app.add_subcommand("erase-topics", "delete the events of topics");
+  for (auto* command : {follow, erase})
+    command
+        ->add_option_function<std::string>(
+            "TOPIC", [&o](const std::string& text) { o.name = text; }, "the name of the topic")
+        ->required(command == follow);
+  for (auto* command : {list, erase})
+    command->add_option_function<std::string>(
+        "--prefix", [&o](const std::string& text) { o.prefix = text; },
+        "all topics that begin with this text");
+  follow->add_option("--after", o.after, "the id of an event, or oldest; default: now")
+      ->type_name("ID");
+  add_number(*follow, "--count", o.count, "end after this many events; 0 is no limit");
+  erase->add_flag("--yes", o.is_confirmed, "erase many topics without a question");
+  list->add_flag("--local", common.is_local, "read the node's own data, even without a leader");
+  for (auto* command : {list, follow})
+    command->add_flag("--json", common.as_json, "print a JSON object on each line");
+  for (auto* command : {list, follow, erase}) {
+    command->add_option("--member", o.member, "the tag, if several members have topics");
+    command->add_flag("--escaped", common.is_escaped,
+                      R"(read \xNN in a name or a prefix as a byte)");
+  }
 }
 
 /// Call it after `add_key_commands`, whose flags `common` has.
@@ -150,6 +180,8 @@ inline void read_data_arguments(std::string_view command, data_options& o, bool 
     found.emplace_back("NAME is missing");
   if (command == "erase-actors" && o.name.has_value() == o.prefix.has_value())
     found.emplace_back("erase-actors needs either NAME or --prefix");
+  if (command == "erase-topics" && o.name.value_or("").empty() == o.prefix.value_or("").empty())
+    found.emplace_back("erase-topics needs either TOPIC or --prefix, which must not be empty");
   // An unset variable in a script must not erase a whole kind, or all kinds.
   if (command == "erase-actors" && o.kind.empty())
     found.emplace_back("KIND must not be empty");

@@ -362,6 +362,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
   detail::add_key_commands(app, o.keys, o.count);
   detail::add_data_commands(app, o.data, o.keys);
   detail::add_history(app, o.data, o.keys);
+  detail::add_topic_commands(app, o.data, o.keys);
   app.footer(std::string{detail::footer});
 
   const auto end = [&](exit_code status, std::string text) {

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Sends the events of one topic to an HTTP caller, as server-sent events.
+
+#include <understudy/http/call_parameters.hpp>
+#include <understudy/http/error_answer.hpp>
+#include <understudy/http/event_stream.hpp>
+#include <understudy/http/json_bytes.hpp>
+#include <understudy/json/catalog.hpp>
+#include <understudy/subscribing/topic_feed.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace understudy::web::detail {
+
+/// Runs in the thread of the loop. Its response owns it.
+class topic_stream {
+public:
+  topic_stream(const node_body& of, std::uint16_t member, bool is_browser, http_reply reply)
+      : feed_{of, member}, is_browser_{is_browser}, reply_{std::move(reply)} {}
+
+  /// Replies once the node has confirmed the caller's cursor.
+  static void open(const node_body& of, executor loop, const catalog_entry& entry,
+                   std::string topic, const http_request& asked, http_reply reply) {
+    auto start = start_of(std::move(topic), asked);
+    if (!start)
+      return reply(error_answer(start.error()));
+    const auto made
+        = std::make_shared<topic_stream>(of, entry.member, accepts_events(asked), std::move(reply));
+    auto take = [loop = std::move(loop), type = entry.reply, first_owner = std::shared_ptr{made},
+                 weak = std::weak_ptr{made}](event_batch batch) mutable {
+      for (const auto& one : *batch.events)
+        if (one->text.empty())
+          one->text
+              = id_line({one->number, batch.next.cluster}) + data_line(type.get(), one->payload);
+      loop([owner = std::exchange(first_owner, nullptr), weak, batch = std::move(batch)] {
+        if (owner)
+          respond(owner, batch);
+        else if (const auto self = weak.lock())
+          std::exchange(self->take_, nullptr)(self->text_of(batch));
+      });
+      return false;
+    };
+    made->feed_.begin({std::move(*start), progress_period, std::move(take)});
+  }
+
+private:
+  using event_batch = understudy::detail::event_batch;
+  using topic_cursor = understudy::detail::topic_cursor;
+  using want = understudy::detail::fetch_events::want;
+
+  /// The server notices a lost caller only when it sends.
+  static constexpr interval progress_period = std::chrono::seconds{5};
+
+  [[nodiscard]] static expected<want> start_of(std::string topic, const http_request& asked) {
+    using enum understudy::detail::topic_origin;
+    auto text = asked.header("Last-Event-ID").value_or("");
+    const std::string source = text.empty() ? "after" : "the header Last-Event-ID";
+    if (text.empty())
+      text = value_of(asked, "after").value_or("now");
+    if (text == "now" || text == "oldest")
+      return want{std::move(topic), {}, text == "now" ? now : oldest};
+    const auto dash = text.find('-');
+    const auto cluster
+        = parse_number<std::uint64_t>(dash == text.npos ? "0" : text.substr(0, dash));
+    const auto number = parse_number<std::uint64_t>(text.substr(dash == text.npos ? 0 : dash + 1));
+    if (!cluster || !number)
+      return bad_parameter(source + " must be now, oldest, a number or the id of an event, but is '"
+                           + text.substr(0, 80) + "'");
+    return want{std::move(topic), topic_cursor{{*number}, {*cluster}}};
+  }
+
+  [[nodiscard]] static std::string id_line(const topic_cursor& at) {
+    return "id: " + std::to_string(at.cluster.value) + '-' + std::to_string(at.number.value) + '\n';
+  }
+
+  /// Returns ASCII, as `event_json` does. Parsing the JSON for that function could change numbers.
+  [[nodiscard]] static std::string data_line(const wire::detail::description* type,
+                                             const bytes& payload) {
+    auto json = type ? json_field("payload", *type, payload.view()).value_or("") : "";
+    if (json.empty())
+      json = bytes_field("payload_bytes", to_base64(payload.text()));
+    const auto is_ascii = [](unsigned char c) { return c < 0x80; };
+    std::string line = "data: {";
+    for (auto rest = json.begin(); rest != json.end();) {
+      const auto other = std::find_if_not(rest, json.end(), is_ascii);
+      line.append(rest, other);
+      rest = std::find_if(other, json.end(), is_ascii);
+      if (other != rest) {
+        const auto quoted = event_json(std::string(other, rest));
+        line.append(quoted, 1, quoted.size() - 2);
+      }
+    }
+    return line + "}\n\n";
+  }
+
+  /// An interruption ends the stream too, so that its caller tries another node.
+  [[nodiscard]] static const failure& failure_of(const event_batch& batch) {
+    return batch.ended.code != errc::none ? batch.ended : batch.interrupted;
+  }
+
+  /// An `EventSource` hides the status of a response, so it gets each failure as an event.
+  static void respond(const std::shared_ptr<topic_stream>& self, const event_batch& first) {
+    auto made = event_answer("retry: 1000\n" + self->text_of(first));
+    if (!self->has_failed_)
+      made.more = [self](part_taker take) { self->next(std::move(take)); };
+    else if (!self->is_browser_)
+      made = error_answer(failure_of(first));
+    std::exchange(self->reply_, nullptr)(std::move(made));
+  }
+
+  void next(part_taker take) {
+    if (has_failed_)
+      return take(std::nullopt);
+    take_ = std::move(take);
+    feed_.resume();
+  }
+
+  [[nodiscard]] std::string text_of(const event_batch& batch) {
+    has_failed_ = failure_of(batch).code != errc::none;
+    if (has_failed_)
+      return failure_event(error_answer(failure_of(batch)));
+    // Some readers keep an id only from an event with data.
+    if (batch.events->empty())
+      return id_line(batch.next) + (is_browser_ ? "event: progress\ndata:\n\n" : "\n");
+    std::string text;
+    for (const auto& one : *batch.events)
+      text += one->text;
+    return text;
+  }
+
+  understudy::detail::topic_feed feed_;
+  bool is_browser_;
+  bool has_failed_ = false;
+  http_reply reply_; ///< until the first batch
+  part_taker take_;  ///< while the feed is resumed
+};
+
+} // namespace understudy::web::detail
