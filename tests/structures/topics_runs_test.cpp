@@ -7,6 +7,7 @@
 #include "structures/support/structure_run.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <list>
@@ -175,7 +176,7 @@ private:
                taker then) override {
       if (std::ranges::count(in.run().nodes(), at) == 0)
         at = in.any_caller();
-      in.run().call(at, query{encode_query<modeled<news, topics_model>>(what), how, at_least},
+      in.run().call(at, request_for(encode_query<modeled<news, topics_model>>(what), how, at_least),
                     [this, then](const expected<reply>& got) {
                       in.run().schedule(in.random().between(interval{0}, 5ms),
                                         [this, then, got] { take(got, then); });
@@ -212,10 +213,12 @@ private:
   };
 
   std::string some_topic() {
-    return random().chance(0.5) ? "a" : random().pick(std::vector<std::string>{"ab", "b", "c"});
+    return random().chance(0.5) ? "a" : std::array{"ab", "b", "c"}.at(random().below(3));
   }
 
   void act() override {
+    if (subscribers_.empty())
+      await_end();
     if (subscribers_.size() < 9) {
       if (processes_.size() < 3)
         processes_.emplace_back(*this);
@@ -309,15 +312,19 @@ private:
   }
 
   /// Ends the subscriptions once all have caught up, so that the run can come to rest.
-  std::string left_in(const news&) override {
-    for (const auto& one : subscribers_)
-      if (const auto& all = published_[one.topic];
-          !is_over_ && (!one.cursor || all.upper_bound(one.cursor->number) != all.end()))
-        return "a subscriber lacks an event";
-    is_over_ = true;
+  void await_end() {
+    is_over_ = is_stopped() && std::ranges::all_of(subscribers_, [this](const subscriber& one) {
+                 const auto& all = published_[one.topic];
+                 return one.cursor && all.upper_bound(one.cursor->number) == all.end();
+               });
+    if (!is_over_)
+      return run().schedule(1s, [this] { await_end(); });
     for (const auto& one : subscribers_)
       one.at->reader.remove(one.id);
-    return "";
+  }
+
+  std::string left_in(const news&) override {
+    return is_over_ ? "" : "a subscriber lacks an event";
   }
 
   coverage& seen_;

@@ -87,6 +87,10 @@ struct fetch_events {
   std::vector<want> wanted = {};
   std::optional<topic_cursor> news_after = {}; ///< counts only without `wanted`
 
+  /// Lets the replica hold a poll while only other structures change.
+  [[nodiscard]] bool lacks_news(const reply& got) const {
+    return got.changed && got.changed->empty();
+  }
   template <class Archive> void serialize(Archive& archive) { archive(wanted, news_after); }
 };
 

@@ -33,6 +33,12 @@ public:
   /// It fails with `stopped` only if the node or client has ended for good.
   virtual void fetch(const fetch_events& what, consistency how, log_index at_least, taker then) = 0;
 
+  /// Returns the query for `fetch`. Its `age_max` is the time for which a replica holds a poll.
+  [[nodiscard]] static query request_for(bytes encoded, consistency how, log_index at_least) {
+    return {std::move(encoded), how, at_least,
+            how == consistency::session ? fetch_limit : interval{0}};
+  }
+
   /// Returns true if a repetition of the query would fail too.
   [[nodiscard]] static bool is_final(errc code) {
     return code == errc::rejected || code == errc::undecodable || code == errc::version_not_in_use
@@ -74,7 +80,7 @@ public:
   }
 
 private:
-  // Every entry of the log ends a poll. So polls without wanted news slow down.
+  // An event of any topic ends a poll. So polls without wanted news slow down.
   static constexpr std::int64_t futile_free = 32;
   static constexpr interval futile_step = std::chrono::microseconds{100};
   static constexpr interval futile_pause_max = std::chrono::milliseconds{5};

@@ -15,10 +15,10 @@
 
 namespace understudy::structures {
 
-using understudy::detail::event_number;
-using understudy::detail::topic_cursor;
-using understudy::detail::topic_event;
-using understudy::detail::topic_page;
+using event_number = understudy::detail::event_number;
+using topic_cursor = understudy::detail::topic_cursor;
+template <class Payload> using topic_event = understudy::detail::topic_event<Payload>;
+template <class Payload> using topic_page = understudy::detail::topic_page<Payload>;
 
 /// Beyond the first four limits, the oldest events are dropped. An event counts its payload, twice
 /// its topic's name, and 256 bytes. The defaults never change, because stored commands depend on

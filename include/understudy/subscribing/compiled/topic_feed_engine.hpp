@@ -64,7 +64,7 @@ private:
     const auto asked
         = wire::address_request(member_, wire::encode_request(fetch_events::tag, what, 1));
     if (const auto body = body_.lock())
-      body->call(query{asked, how, at_least}, fetch_limit, {false, std::move(arrived)});
+      body->call(request_for(asked, how, at_least), fetch_limit, {false, std::move(arrived)});
     else
       arrived(fail(errc::stopped, "the node or client is stopped"));
   }
