@@ -202,6 +202,12 @@ template <class M> using queries_traits = list_traits<typename queries_of<M>::ty
 /// A tag takes one byte or two.
 inline constexpr std::size_t tags_max = wire::addressed_tag;
 
+/// A state machine declares that its copies are cheap with `M freeze() const`.
+template <class M>
+concept copied_cheaply = requires(const M& machine) {
+  { machine.freeze() } -> std::same_as<M>;
+};
+
 /// Routes the requests of a combined machine to its members: see structures/combined.hpp.
 template <class M> struct combination;
 

@@ -159,12 +159,11 @@ private:
         return deliver(one, *tail, std::move(events), now);
     }
     if (one.ended.code != errc::none) {
-      one.terms.take(
-          {no_events_, after.value_or(topic_cursor{}), {}, one.ended, one.terms.start.topic});
+      report(one, &event_batch::ended, one.ended, now);
       remove(one.id);
     } else if (poll_.interruption().code != errc::none && !one.knows_interruption) {
       one.knows_interruption = true;
-      hand_over(one, {no_events_, after.value_or(topic_cursor{}), poll_.interruption()}, now);
+      report(one, &event_batch::interrupted, poll_.interruption(), now);
     } else if (!has_tail || !one.in->is_current) {
       one.is = phase::reading;
       local_.waiting[one.terms.start].insert(one.id);
@@ -182,6 +181,12 @@ private:
     if (!events)
       events = no_events_;
     hand_over(one, {std::move(events), after}, now);
+  }
+
+  void report(subscriber& one, failure event_batch::* field, const failure& why, instant now) {
+    event_batch batch{no_events_, one.terms.start.after.value_or(topic_cursor{})};
+    batch.*field = why;
+    hand_over(one, std::move(batch), now);
   }
 
   void hand_over(subscriber& one, event_batch batch, instant now) {

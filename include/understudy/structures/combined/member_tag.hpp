@@ -85,12 +85,6 @@ inline constexpr std::uint32_t adopted_through = [] {
     return std::uint32_t{0};
 }();
 
-/// A state machine declares that its copies are cheap with `M freeze() const`.
-template <class M>
-concept copied_cheaply = requires(const M& machine) {
-  { machine.freeze() } -> std::same_as<M>;
-};
-
 /// Returns the name of a tag as written in its source.
 template <class Tag> [[nodiscard]] const std::string& tag_name() {
   static const auto* const name = new std::string{readable_name(typeid(Tag))}; // outlives all nodes

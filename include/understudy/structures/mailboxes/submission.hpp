@@ -8,7 +8,6 @@
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
 #include <understudy/structures/combined/command_group.hpp>
-#include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/wire/members.hpp>
 
 #include <string>
