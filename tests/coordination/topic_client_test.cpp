@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/actors/member_handles.hpp>
 #include <understudy/coordination/topic_client.hpp>
 #include <understudy/parts.hpp>
 
@@ -164,12 +165,11 @@ TEST_CASE_FIXTURE(cluster, "a payload of another type ends the subscription at i
 }
 
 TEST_CASE_FIXTURE(cluster, "a subscription continues when its evicted node enters again") {
-  const auto voters = add_voters();
-  const auto own = add_node({.name = "d", .rejoin = true});
+  const auto own = add_node({.name = "b", .rejoin = true});
   const auto seen = follow(own);
   publish(first, "1");
   const auto before = own.id();
-  REQUIRE(got(first.evict(before)));
+  post_from_outside(first.body().engine->monitor, from_sibling{peer_lost{before, true}});
   publish(first, "2");
   REQUIRE(own.wait_until([&](const auto& is) { return is.ready && is.id != before; }, patience));
   publish(first, "3");
@@ -194,6 +194,7 @@ TEST_CASE_FIXTURE(cluster, "a client's subscription outlasts all nodes, but not 
   seen.expect("12");
   CHECK(follow(restored, {"a", seen.last().next}).last().ended.code == errc::history_lost);
   follow(client, {.topic = "a", .from_oldest = true}).expect("13");
+  restored.stop();
 }
 
 struct no_subscribers {
