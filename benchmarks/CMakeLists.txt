@@ -10,7 +10,7 @@ set(benchmarks_of_processes large_data_bench processes_bench reads_bench step_in
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
   durable_bench embedded_bench in_process_bench named_bench singleton_bench
-  structures_bench view_bench ${benchmarks_of_processes})
+  structures_bench topics_bench view_bench ${benchmarks_of_processes})
 
 understudy_glob(benchmarks . *_bench.cpp)
 foreach(benchmark IN LISTS benchmarks)
@@ -42,7 +42,7 @@ foreach(benchmark IN LISTS benchmarks)
 endforeach()
 target_link_libraries(log_bench PRIVATE SQLite::SQLite3)
 if(UNDERSTUDY_CAF)
-  foreach(name IN ITEMS singleton_bench structures_bench)
+  foreach(name IN ITEMS singleton_bench structures_bench topics_bench)
     target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
   endforeach()
 endif()
