@@ -59,6 +59,7 @@ struct K {
   using messages = understudy::commands<Message>;
   using queries = understudy::queries<Query>;
 
+  char handle(Message);
   [[nodiscard]] long query(Query) const;
 };
 using Message = K::Message;

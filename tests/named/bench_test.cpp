@@ -41,7 +41,7 @@ struct tally {
 
   std::int64_t sum = 0;
   int forgotten = 0;
-  template <class Archive> void serialize(Archive& archive) { archive(sum); }
+  template <class Archive> void serialize(Archive& archive) { archive(sum, not_stored(forgotten)); }
 };
 
 struct totals : as_member<1, counters<>, 2> {};

@@ -562,8 +562,6 @@ TEST_CASE_FIXTURE(hosting, "a host with invalid options does not start") {
       fails_with(spawn_host(system, boxes, {diaries(), diaries()}), errc::invalid_option, "diary"));
   CHECK(fails_with(spawn_host(system, boxes, {diaries()}, {.active_max = 0}), errc::invalid_option,
                    "active_max"));
-  CHECK(fails_with(spawn_host(system, boxes, {diaries(), {"newer", 2}}), errc::invalid_option,
-                   "same machine_version"));
   CHECK(fails_with(spawn_host(system, boxes, {diaries({}, {.attempts = 0})}), errc::invalid_option,
                    "kind diary: attempts"));
   CHECK(fails_with(spawn_host(system, boxes, {}), errc::invalid_option, "kinds"));

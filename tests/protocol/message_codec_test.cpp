@@ -2,6 +2,7 @@
 #include <understudy/protocol/introduction.hpp>
 #include <understudy/protocol/message_codec.hpp>
 #include <understudy/testing/common/random.hpp>
+#include <understudy/wire/watch.hpp>
 
 #include <doctest/doctest.h>
 
@@ -329,6 +330,22 @@ TEST_CASE("the messages and the mark of version 8 keep their bytes") {
   check_golden("version_8.txt", all);
   const auto& marked = *all.back().as<enter_reply>();
   CHECK(*there_and_back(marked).roster.content == *marked.roster.content);
+}
+
+TEST_CASE("the layouts and the queries of version 9 keep their bytes") {
+  const understudy::detail::recorded_layout layout{1, 2, bytes{"types"}};
+  auto admitted = *protocol_samples::of_version_8().back().as<enter_reply>();
+  auto roster = *admitted.roster.content;
+  roster.protocol_version = 9;
+  roster.layout = layout;
+  roster.layout_votes = {{{1}, 3}};
+  admitted.roster.content = std::make_shared<const configuration>(roster);
+  const order_request vote{.what = declare_versions{{1}, declare_versions::of_layout, 1, layout}};
+  const requests reads{.batch = {{{4}, query{.body = bytes{wire::read_index_tag}}},
+                                 {{5}, query{.at_least = understudy::detail::only_at_leader}}}};
+  check_golden("version_9.txt", std::vector<peer_message>{admitted, vote, reads});
+  CHECK(*there_and_back(admitted).roster.content == roster);
+  CHECK(std::get<declare_versions>(there_and_back(vote).what).layout == layout);
 }
 
 } // namespace message_codec_test

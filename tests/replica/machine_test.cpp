@@ -321,4 +321,10 @@ TEST_CASE("a reply that is not one is refused") {
   CHECK(decode_reply<add>(raw({1, 0})).error().code == errc::undecodable);
 }
 
+TEST_CASE("a query can bind the index and the time of its read_at") {
+  const auto& [index, stamp] = read_at{{7}, log_time{interval{8}}};
+  CHECK(index == log_index{7});
+  CHECK(stamp.since_founding == interval{8});
+}
+
 } // namespace machine_test

@@ -110,4 +110,9 @@ TEST_CASE("a save that may follow a pointer runs only for values that the state 
   CHECK(is_refused<ledger<first::color>, ledger<second::color>>());
 }
 
+TEST_CASE("a layout keeps its bytes, because clusters store them") {
+  using sample = std::variant<marked, std::vector<first::color>, std::array<double, 2>>;
+  CHECK(build<sample>().layout_in(2).digest == 1U);
+}
+
 } // namespace layout_test

@@ -13,12 +13,14 @@
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -47,6 +49,11 @@ struct read_at {
   log_index index = {};
   log_time stamp = {};
   cluster_id cluster = {}; ///< differs after a restore. None in a transaction
+
+  /// Lets `auto [index, stamp] = at` bind the first two fields.
+  template <std::size_t I> [[nodiscard]] auto get() const {
+    return std::get<I>(std::pair{index, stamp});
+  }
 };
 
 namespace detail {
@@ -148,3 +155,8 @@ public:
 };
 
 } // namespace understudy
+
+template <> struct std::tuple_size<understudy::read_at> : integral_constant<size_t, 2> {};
+template <std::size_t I>
+struct std::tuple_element<I, understudy::read_at>
+    : tuple_element<I, pair<understudy::log_index, understudy::log_time>> {};

@@ -155,7 +155,10 @@ private:
     if (has_moved(before, now, false, at))
       return;
     const auto count = [](const item& one) { return flattened({one}).size(); };
-    if (!std::ranges::equal(before, now, {}, count, count)) {
+    const auto type = [](const item& one) { return std::pair{one.node->sort, one.node->type}; };
+    const bool differs_within = std::ranges::equal(before, now, {}, type, type)
+                                && flattened(before).size() != flattened(now).size();
+    if (!differs_within && !std::ranges::equal(before, now, {}, count, count)) {
       before = flattened(before);
       now = flattened(now);
     }

@@ -20,10 +20,12 @@ namespace understudy::detail {
 
 class layout_watch {
 public:
-  /// The committed configuration must list this node.
+  /// The committed configuration must list this node. A member that leaves has no vote on the
+  /// layout, so the others must not stop it with theirs.
   void pump(const monitor_options& options, monitor_context s, admin_sender& requests) {
-    if (!options.types.list)
-      return;
+    const auto* own = find(*s.view.newest.content, s.self);
+    if (!options.types.list || !own || own->status != standing::present)
+      return order_.withdraw(requests);
     if (!began_) {
       began_ = s.now;
       for (auto& line : options.types.omitted_fields())
