@@ -95,7 +95,8 @@ struct scene {
     const auto first = start<mailboxes>();
     const auto host = spawn_host(system, first, {kind<wallet>(1)}).value();
     CHECK(pay_in<wallet>(first) == 30);
-    while (first.query(mail::read_layouts{}, {}, 60s).get().value().recorded.empty()) {
+    while (first.query(mail::read_layouts{}, {}, 60s).get().value().recorded["wallet"].digest
+           == 0) {
     }
     first.shut_down().wait();
     first.ended().wait();
@@ -111,6 +112,18 @@ struct scene {
 
   template <class K> expected<int> pay_in(const caller<mailboxes>& at) {
     return named_client{system, at}.request<K>("ann", deposit{30}).get();
+  }
+
+  void expect_swapped_host_is_refused(const node<mailboxes>& at) {
+    std::promise<std::string> complaint;
+    std::once_flag once;
+    const auto log = [&](std::string_view text) {
+      std::call_once(once, [&] { complaint.set_value(std::string{text}); });
+    };
+    const auto host = spawn_host(system, at, {kind<swapped>(1)}, {.log = log}).value();
+    CHECK(complaint.get_future().get().find("`deposit` has moved") != std::string::npos);
+    CHECK(at.query(mail::get_usage{}).get()->hosts == 0);
+    host.stop().wait();
   }
 
   test_support::scratch files;
@@ -155,17 +168,17 @@ TEST_CASE("a change of the state outside a message is reported, and a read is no
 
 TEST_CASE_FIXTURE(scene, "a host and a client with swapped messages are refused") {
   const auto node = start<mailboxes>();
-  std::promise<std::string> complaint;
-  std::once_flag once;
-  const auto log = [&](std::string_view text) {
-    std::call_once(once, [&] { complaint.set_value(std::string{text}); });
-  };
-  const auto host = spawn_host(system, node, {kind<swapped>(1)}, {.log = log}).value();
-  CHECK(complaint.get_future().get().find("`deposit` has moved") != std::string::npos);
+  expect_swapped_host_is_refused(node);
   CHECK(pay_in<swapped>(node).error().code == errc::version_unsupported);
   CHECK(node.query(mail::get_usage{}).get()->waiting == 0);
-  CHECK(node.query(mail::get_usage{}).get()->hosts == 0);
-  host.stop().wait();
+}
+
+TEST_CASE_FIXTURE(scene, "a message that was stored before any host keeps a swapped host out") {
+  const auto node = spawn_node<mailboxes>(system, {.name = "new", .found = true}).value();
+  REQUIRE(named_client{system, node}.send<wallet>("ann", deposit{30}).get());
+  expect_swapped_host_is_refused(node);
+  const auto host = spawn_host(system, node, {kind<wallet>(1)}).value();
+  CHECK(pay_in<wallet>(node) == 60);
 }
 
 TEST_CASE_FIXTURE(scene, "an operator can accept the swapped messages") {

@@ -28,7 +28,9 @@ struct build_types {
   std::function<type_lister> list = {};
   bool overrides = false; ///< an operator accepts all differences
 
-  [[nodiscard]] recorded_layout layout_in(std::uint32_t version) const;
+  /// Returns the first `lists_max` lists of types. The first list of a kind has its messages.
+  [[nodiscard]] recorded_layout layout_in(std::uint32_t version,
+                                          std::size_t lists_max = SIZE_MAX) const;
 
   /// Fails with `version_unsupported` if this build would misread the data. Otherwise returns a
   /// warning about the other differences, or an empty text. It ignores the fields that versions

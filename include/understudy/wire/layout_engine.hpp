@@ -55,9 +55,12 @@ inline void drop_fields_after(std::uint32_t version, layout_node& whole) {
              : text;
 }
 
-UNDERSTUDY_SEAM recorded_layout build_types::layout_in(std::uint32_t version) const {
+UNDERSTUDY_SEAM recorded_layout build_types::layout_in(std::uint32_t version,
+                                                       std::size_t lists_max) const {
   layout_tracer traced{false};
   trace_types(*this, version, traced);
+  if (auto& lists = traced.result().parts; lists.size() > lists_max)
+    lists.resize(lists_max);
   for (auto levels = layout_tracer::levels_max;; cut_layout(traced.result(), --levels)) {
     output_archive to;
     to.allow_depth(layout_depth_max);

@@ -160,13 +160,21 @@ UNDERSTUDY_SEAM mail::claim::reply mailboxes::apply(const mail::claim& c, const 
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::declare_layouts& c, const applied_at&) {
   require_version(4);
+  if (c.host == fencing_token{}) {
+    const auto& states = all_.states; // a stored state proves that an older host has run the kind
+    for (const auto& [kind, layout] : c.kinds)
+      if (const auto next = states.lower_bound(kind + '/');
+          next == states.end() || mail::kind_in(next->first) != kind)
+        all_.layouts.add_provisional(kind, layout);
+    return true;
+  }
   const auto host = all_.slots.host_with(c.host);
   return host && c.version == all_.version
          && all_.layouts.declare(host, c, all_.slots.hosts().size());
 }
 
 UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layouts&) const {
-  return {all_.layouts.recorded()};
+  return {all_.layouts.recorded(), all_.format >= 4};
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at&) {

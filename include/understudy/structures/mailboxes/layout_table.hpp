@@ -3,6 +3,9 @@
 
 /// \file
 /// Remembers the layout of each kind of named actors, once all hosts agree on it.
+///
+/// A message can be stored before any host of its kind has run. So its sender leaves a provisional
+/// layout, which has only the messages. The hosts check it, and then replace it.
 
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/recorded_layout.hpp>
@@ -23,7 +26,8 @@ struct read_layouts {
   static constexpr structure_version since{4};
   struct reply {
     layouts_by_kind recorded = {};
-    template <class Archive> void serialize(Archive& archive) { archive(recorded); }
+    bool can_record = false; ///< version 4 is in use
+    template <class Archive> void serialize(Archive& archive) { archive(recorded, can_record); }
   };
   template <class Archive> void serialize(Archive&) {}
 };
@@ -31,8 +35,8 @@ struct read_layouts {
 /// Declares the kinds of a host, for the version of the kinds that is in use.
 struct declare_layouts {
   static constexpr structure_version since{4};
-  using reply = bool; ///< false: another host disagrees, or has not declared its kinds yet
-  fencing_token host = {};
+  using reply = bool;      ///< false: another host disagrees, or has not declared its kinds yet
+  fencing_token host = {}; ///< none: a sender declares provisional layouts
   std::uint32_t version = 1;
   layouts_by_kind kinds = {};
   bool replaces = false; ///< an operator accepts the differences from the recorded layouts
@@ -51,6 +55,16 @@ public:
 
   [[nodiscard]] const mail::layouts_by_kind& recorded() const { return recorded_; }
 
+  [[nodiscard]] static bool is_provisional(const understudy::detail::recorded_layout& one) {
+    return one.digest == 0;
+  }
+
+  /// Has no effect if the kind has a layout.
+  void add_provisional(const std::string& kind, const understudy::detail::recorded_layout& one) {
+    if (recorded_.size() < kinds_max)
+      recorded_.insert({kind, {one.version, 0, one.types}});
+  }
+
   /// `hosts` is the number of all hosts. Returns the reply to `what`.
   bool declare(holder_id host, const mail::declare_layouts& what, std::size_t hosts) {
     auto& own = votes_[host] = {what.version};
@@ -59,9 +73,10 @@ public:
     bool is_settled = true;
     for (const auto& [kind, layout] : what.kinds) {
       const auto old = recorded_.find(kind);
-      const bool is_open = old == recorded_.end() ? recorded_.size() < kinds_max
-                                                  : old->second.version < what.version
-                                                        || (what.replaces && old->second != layout);
+      const bool is_open = old == recorded_.end()
+                               ? recorded_.size() < kinds_max
+                               : is_provisional(old->second) || old->second.version < what.version
+                                     || (what.replaces && old->second != layout);
       if (is_open && count_votes(kind, layout) == hosts)
         recorded_[kind] = layout;
       else if (is_open)
