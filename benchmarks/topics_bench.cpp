@@ -77,7 +77,7 @@ struct audience {
     std::size_t seen = got.events.empty() ? 1 : 0;
     for (const auto& one : got.events)
       seen += one.payload.empty() ? 0 : 1;
-    if ((awaited -= seen) == 0) {
+    if (awaited.fetch_sub(seen) == seen) {
       done_at = clock::now();
       ::sem_post(&done);
     }

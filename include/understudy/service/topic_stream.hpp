@@ -4,9 +4,10 @@
 /// \file
 /// Sends the events of one topic to an HTTP caller, as server-sent events.
 
-#include <understudy/http/call_parameters.hpp>
+#include <understudy/api/deferred_call.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/event_stream.hpp>
+#include <understudy/http/http_parameters.hpp>
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/json/catalog.hpp>
 #include <understudy/subscribing/topic_feed.hpp>
