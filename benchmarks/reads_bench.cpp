@@ -13,8 +13,8 @@
 //   p50_us, p99_us
 //               the latency of a single connection
 //
-// With `writes`, one caller also writes at the leader every 0.5 ms. The processor times leave out
-// what so many writes cost without reads.
+// With `writes`, one caller also writes at the leader every 0.5 ms. The processor times then
+// include the writes.
 
 #include <benchmark/benchmark.h>
 
@@ -53,15 +53,11 @@ public:
   }
 
   [[nodiscard]] std::map<std::string, double> measure() const {
-    const auto base = writes_ ? run(0) : round{.writes = 1};
     const auto many = run(64);
     const auto single = run(1);
-    const auto for_a_read = [&](microseconds round::* time) {
-      return (many.*time - base.*time * many.writes / base.writes).count()
-             / static_cast<double>(many.waits.size());
-    };
-    return {{"leader", for_a_read(&round::leader)},
-            {"all", for_a_read(&round::all)},
+    const auto count = static_cast<double>(many.waits.size());
+    return {{"leader", many.leader.count() / count},
+            {"all", many.all.count() / count},
             {"p50", microseconds{median(single.waits)}.count()},
             {"p99", microseconds{quantile(single.waits, 0.99)}.count()}};
   }
@@ -76,7 +72,6 @@ private:
   struct round {
     microseconds leader{0};
     microseconds all{0};
-    double writes = 0;
     std::vector<std::chrono::nanoseconds> waits = {};
   };
 
@@ -87,8 +82,7 @@ private:
     return spent;
   }
 
-  /// Returns the number of writes.
-  [[nodiscard]] double write_steadily() const {
+  void write_steadily() const {
     request_socket line{nodes_.doors()[leader_]};
     const auto began = std::chrono::steady_clock::now();
     int count = 0;
@@ -96,7 +90,6 @@ private:
       line.ask(nodes_.put_request("written", "v"), http_response);
       std::this_thread::sleep_until(began + ++count * 500us);
     }
-    return count;
   }
 
   /// A single connection calls only the last listener.
@@ -109,7 +102,9 @@ private:
       readers.push_back(std::async(std::launch::async, [&, i] {
         return socket_callers{{doors[i], next, http_response}, connections}.run(length);
       }));
-    round done{.writes = writes_ ? write_steadily() : 0};
+    if (writes_)
+      write_steadily();
+    round done;
     for (auto& one : readers) {
       const auto seen = one.get();
       if (seen.failed != 0)
