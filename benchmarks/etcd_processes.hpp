@@ -47,8 +47,13 @@ public:
     settle();
   }
 
-  /// Starts another member as a learner, and promotes it when it has caught up.
   void add() {
+    add_voter();
+    settle();
+  }
+
+  /// Starts another member as a learner, and promotes it when it has caught up.
+  void add_voter() {
     members_.push_back(make_member());
     auto& one = members_.back();
     const auto& tell = members_.front();
@@ -62,7 +67,6 @@ public:
     await("a learner is not promoted", [&] {
       return ask(tell, "/v3/cluster/member/promote", {{"ID", added["member"]["ID"]}}).is_object();
     });
-    settle();
   }
 
   /// Ends a member's process, and then removes the member from the cluster.
@@ -81,8 +85,9 @@ public:
     const auto name = members_[which].name;
     const auto began = std::chrono::steady_clock::now();
     end(which, SIGKILL);
-    add();
+    add_voter();
     const auto took = std::chrono::steady_clock::now() - began;
+    settle(); // after a snapshot, the member serves clients only after a timeout of 7 s
     std::filesystem::remove_all(data_.make(name));
     return took;
   }
