@@ -20,7 +20,7 @@
 
 #include <benchmark/benchmark.h>
 
-#include "figures.hpp"
+#include "support/figures.hpp"
 #include <time.h>
 
 #include <concepts>

@@ -24,11 +24,11 @@
 
 #include <benchmark/benchmark.h>
 
-#include "checked.hpp"
-#include "figures.hpp"
-#include "parcel.hpp"
-#include "scratch_directory.hpp"
-#include "voting_group.hpp"
+#include "support/checked.hpp"
+#include "support/figures.hpp"
+#include "support/parcel.hpp"
+#include "support/scratch_directory.hpp"
+#include "support/voting_group.hpp"
 
 #include <array>
 #include <atomic>

@@ -21,17 +21,17 @@
 
 #include <benchmark/benchmark.h>
 
-#include "allocation_count.hpp"
-#include "bare_pipeline.hpp"
-#include "call_styles.hpp"
-#include "checked.hpp"
-#include "echo_process.hpp"
-#include "figures.hpp"
-#include "guarded.hpp"
-#include "parcel.hpp"
-#include "remote_followers.hpp"
-#include "scratch_directory.hpp"
-#include "write_load.hpp"
+#include "support/allocation_count.hpp"
+#include "support/bare_pipeline.hpp"
+#include "support/call_styles.hpp"
+#include "support/checked.hpp"
+#include "support/echo_process.hpp"
+#include "support/figures.hpp"
+#include "support/guarded.hpp"
+#include "support/parcel.hpp"
+#include "support/remote_followers.hpp"
+#include "support/scratch_directory.hpp"
+#include "support/write_load.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -20,9 +20,9 @@
 
 #include <benchmark/benchmark.h>
 
-#include "figures.hpp"
-#include "parcel.hpp"
-#include "voting_group.hpp"
+#include "support/figures.hpp"
+#include "support/parcel.hpp"
+#include "support/voting_group.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -33,15 +33,15 @@
 
 #include <benchmark/benchmark.h>
 
-#include "bulk_writes.hpp"
-#include "checked.hpp"
-#include "etcd_processes.hpp"
-#include "guarded.hpp"
-#include "large_table.hpp"
-#include "node_processes.hpp"
-#include "paced_writers.hpp"
-#include "scratch_directory.hpp"
+#include "support/bulk_writes.hpp"
+#include "support/checked.hpp"
 #include "support/environment.hpp"
+#include "support/etcd_processes.hpp"
+#include "support/guarded.hpp"
+#include "support/large_table.hpp"
+#include "support/node_processes.hpp"
+#include "support/paced_writers.hpp"
+#include "support/scratch_directory.hpp"
 #include <signal.h>
 
 #include <algorithm>

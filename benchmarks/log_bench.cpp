@@ -35,9 +35,9 @@
 
 #include <benchmark/benchmark.h>
 
-#include "checked.hpp"
-#include "figures.hpp"
-#include "scratch_directory.hpp"
+#include "support/checked.hpp"
+#include "support/figures.hpp"
+#include "support/scratch_directory.hpp"
 #include <malloc.h>
 #include <sqlite3.h>
 

@@ -22,11 +22,11 @@
 
 #include <benchmark/benchmark.h>
 
-#include "checked.hpp"
-#include "figures.hpp"
-#include "guarded.hpp"
-#include "remote_followers.hpp"
-#include "scratch_directory.hpp"
+#include "support/checked.hpp"
+#include "support/figures.hpp"
+#include "support/guarded.hpp"
+#include "support/remote_followers.hpp"
+#include "support/scratch_directory.hpp"
 #include <malloc.h>
 
 #include <algorithm>

@@ -18,12 +18,12 @@
 
 #include <benchmark/benchmark.h>
 
-#include "figures.hpp"
-#include "guarded.hpp"
-#include "http_load.hpp"
-#include "node_cost.hpp"
-#include "node_processes.hpp"
-#include "socket_load.hpp"
+#include "support/figures.hpp"
+#include "support/guarded.hpp"
+#include "support/http_load.hpp"
+#include "support/node_cost.hpp"
+#include "support/node_processes.hpp"
+#include "support/socket_load.hpp"
 
 #include <chrono>
 #include <cstddef>

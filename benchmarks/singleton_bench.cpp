@@ -14,9 +14,9 @@
 
 #include <benchmark/benchmark.h>
 
-#include "checked.hpp"
-#include "figures.hpp"
-#include "guarded.hpp"
+#include "support/checked.hpp"
+#include "support/figures.hpp"
+#include "support/guarded.hpp"
 #include <signal.h>
 #include <support/free_port.hpp>
 #include <sys/mman.h>

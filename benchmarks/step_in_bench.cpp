@@ -34,13 +34,13 @@
 
 #include <benchmark/benchmark.h>
 
-#include "changing_group.hpp"
-#include "etcd_processes.hpp"
-#include "figures.hpp"
-#include "guarded.hpp"
-#include "node_processes.hpp"
-#include "parcel_store.hpp"
-#include "steady_writer.hpp"
+#include "support/changing_group.hpp"
+#include "support/etcd_processes.hpp"
+#include "support/figures.hpp"
+#include "support/guarded.hpp"
+#include "support/node_processes.hpp"
+#include "support/parcel_store.hpp"
+#include "support/steady_writer.hpp"
 #include <demo/stall_meter.hpp>
 
 #include <algorithm>

@@ -18,11 +18,11 @@
 
 #include <benchmark/benchmark.h>
 
-#include "checked.hpp"
-#include "figures.hpp"
-#include "guarded.hpp"
-#include "redis_processes.hpp"
-#include "remote_followers.hpp"
+#include "support/checked.hpp"
+#include "support/figures.hpp"
+#include "support/guarded.hpp"
+#include "support/redis_processes.hpp"
+#include "support/remote_followers.hpp"
 #include <semaphore.h>
 #include <sys/mman.h>
 

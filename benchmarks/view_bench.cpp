@@ -15,9 +15,9 @@
 
 #include <benchmark/benchmark.h>
 
-#include "checked.hpp"
-#include "figures.hpp"
-#include "guarded.hpp"
+#include "support/checked.hpp"
+#include "support/figures.hpp"
+#include "support/guarded.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Each job is one cluster. docs/metrics.md explains the rules.
+# Alert rules for Prometheus. Each job is one cluster. docs/reference/metrics.md explains the rules.
 groups:
   - name: understudy
     rules:

@@ -1,4 +1,5 @@
-# docs/deploying.md explains how to build the image and how to update. Create the key first:
+# docs/operating/deploying.md explains how to build the image and how to update.
+# Create the key first:
 #   head -c 32 /dev/urandom > cluster.key && kubectl create secret generic store --from-file=cluster.key
 apiVersion: v1
 kind: Service
@@ -122,7 +123,7 @@ spec:
       volumes:
         - name: key
           secret: {secretName: store, defaultMode: 0440}
-        # Receives a backup for the steps in docs/backups.md.
+        # Receives a backup for the steps in docs/operating/backups.md.
         - name: restore
           emptyDir: {}
   volumeClaimTemplates:

@@ -1,4 +1,4 @@
-# A service to copy: see docs/tutorial.md of understudy.
+# A service to copy: see docs/start/tutorial.md of understudy.
 cmake_minimum_required(VERSION 3.25)
 project(guest_book LANGUAGES CXX)
 

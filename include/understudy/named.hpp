@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Provides actors that outlive the process that runs them. docs/named-actors.md is the manual.
+/// Provides actors that outlive the process that runs them. docs/developing/named-actors.md is the
+/// manual.
 
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/named_host.hpp>

@@ -300,8 +300,8 @@ private:
   }
 };
 
-/// Returns the node's metrics in Prometheus's text format (docs/metrics.md). Safe from any thread,
-/// also if the node is stalled or stopped.
+/// Returns the node's metrics in Prometheus's text format (docs/reference/metrics.md). Safe from
+/// any thread, also if the node is stalled or stopped.
 template <state_machine M> [[nodiscard]] std::string prometheus_text(const node<M>& of) {
   return prometheus_text(of.status());
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Runs an application as a complete service. docs/services.md is the manual.
+/// Runs an application as a complete service. docs/developing/services.md is the manual.
 ///
 /// \code
 ///   int main(int argc, char** argv) {

@@ -475,7 +475,7 @@ TEST_CASE_FIXTURE(fixture, "an admin request with a condition is refused") {
 }
 
 TEST_CASE("the documentation has the admin routes and the settings of this build") {
-  std::ifstream file{UNDERSTUDY_DOCS "/operating.md"};
+  std::ifstream file{UNDERSTUDY_DOCS "/reference/admin.md"};
   REQUIRE(file);
   std::stringstream text;
   text << file.rdbuf();

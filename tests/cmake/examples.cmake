@@ -35,7 +35,7 @@ understudy_exit(torn check_history 2 "torn.edn:2:27: the text ends"
   --model cas-register "${PROJECT_SOURCE_DIR}/tests/examples/torn.edn" "${histories}/good.edn")
 understudy_exit(missing check_history 2 "no/such/file: cannot read" --model kv no/such/file)
 understudy_exit(other check_history 2 "testing.md:1:3: an operation must be a map" --model kv
-  "${PROJECT_SOURCE_DIR}/docs/testing.md")
+  "${PROJECT_SOURCE_DIR}/docs/internals/testing.md")
 understudy_exit(model check_history 2 "nonsense" --model nonsense "${histories}/good.edn")
 set(golden "${PROJECT_SOURCE_DIR}/tests/storage/golden/1")
 understudy_exit(sound inspect 0 "a node can start here" "${golden}")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code on the pages docs/combining.md and docs/evolving.md. It is compiled, and not run.
+// The code on the pages docs/developing/combining.md and docs/developing/evolving.md. It is
+// compiled, and not run.
 
 #include <understudy/node.hpp>
 #include <understudy/structures/combined.hpp>

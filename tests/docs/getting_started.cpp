@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code on the pages docs/getting-started.md and docs/caf.md. It is compiled, and not run.
+// The code on the pages docs/developing/state-machines.md and docs/developing/caf.md. It is
+// compiled, and not run.
 
 #include <understudy/service.hpp>
 

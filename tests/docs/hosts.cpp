@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/hosts.md.
+// The code of docs/developing/hosts.md.
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>

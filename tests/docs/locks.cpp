@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code of docs/structures.md for locks and queues.
+// The code of docs/developing/structures.md for locks and queues.
 
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/queue_client.hpp>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/named-actors.md and docs/testing-actors.md, and the own route of docs/json.md.
+// The code of docs/developing/named-actors.md and docs/developing/testing-actors.md, and the own
+// route of docs/developing/json.md.
 
 #include <understudy/json/json_codec.hpp>
 #include <understudy/named.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The producer of docs/retries.md.
+// The producer of docs/developing/retries.md.
 
 #include <understudy/understudy.hpp>
 

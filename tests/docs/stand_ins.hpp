@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Gives the placeholders in the signatures of docs/reference.md a type, for the script `calls`.
+/// Gives the placeholders in the signatures of docs/reference/cpp.md a type, for the script
+/// `calls`.
 
 #include <understudy/named.hpp>
 #include <understudy/structures/combined.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code of docs/structures.md for the map and the rate limiter.
+// The code of docs/developing/structures.md for the map and the rate limiter.
 
 #include <understudy/node.hpp>
 #include <understudy/structures/limiter.hpp>

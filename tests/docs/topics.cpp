@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code of docs/topics.md.
+// The code of docs/developing/topics.md.
 
 #include <understudy/coordination/topic_client.hpp>
 #include <understudy/service.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code of docs/structures.md for views.
+// The code of docs/developing/structures.md for views.
 
 #include <understudy/node.hpp>
 #include <understudy/structures/map.hpp>

@@ -12,8 +12,8 @@ namespace examples_metrics_test {
 using namespace understudy;
 using namespace node_program;
 
-TEST_CASE("docs/metrics.md has the output of node --metrics-help") {
-  const auto page = read_text_file(UNDERSTUDY_DOCS "/metrics.md").value();
+TEST_CASE("docs/reference/metrics.md has the output of node --metrics-help") {
+  const auto page = read_text_file(UNDERSTUDY_DOCS "/reference/metrics.md").value();
   const auto tables = metrics_as_markdown();
   std::istringstream rows{tables};
   for (std::string row; std::getline(rows, row);)

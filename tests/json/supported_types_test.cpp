@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 
 enum class speed { slow, fast };
 
-/// Has a field for each row of the first table in docs/types.md.
+/// Has a field for each row of the first table in docs/reference/types.md.
 struct rows {
   using reply = rows;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
 // A listener steps in for a lost leader (S5). Each safety rule has a case that fails without it.
-// The rules come from thesis §4.2.2 and docs/internals.md.
+// The rules come from thesis §4.2.2 and docs/internals/rules.md.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/raft/core.hpp>

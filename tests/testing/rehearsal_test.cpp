@@ -112,7 +112,7 @@ struct forgetful_book : sound_book {
   int calls = 0; // not in `serialize`
 };
 
-/// The run that docs/getting-started.md shows.
+/// The run that docs/developing/state-machines.md shows.
 template <class Book> std::string rule_broken_by(std::uint64_t seed) {
   using machine = bank<Book>;
   simulation<machine> run{{}, seed};

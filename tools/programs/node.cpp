@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // One node of a replicated key-value store. Every node serves the store over HTTP. Operators use
-// signals, /readyz, /metrics and the admin API. docs/operating.md is the manual.
+// signals, /readyz, /metrics and the admin API. docs/operating/cluster.md is the manual.
 
 #include <understudy/service.hpp>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Sends admin requests, reads and writes to nodes and services, for operators and scripts.
-// docs/operating.md is the manual.
+// docs/reference/admin.md is the manual.
 
 #include <understudy/http/token_file.hpp>
 

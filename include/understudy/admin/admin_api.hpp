@@ -40,7 +40,7 @@ public:
     found ? (*found)->serve(*this, asked, reply) : reply(found.error());
   }
 
-  /// Returns the routes as the table in docs/operating.md.
+  /// Returns the routes as the table in docs/reference/admin.md.
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(make_routes({})); }
 
 private:

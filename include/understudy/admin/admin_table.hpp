@@ -5,7 +5,7 @@
 /// Defines the columns of the table of admin requests. The rows are in admin_table.cpp.
 ///
 /// Each row is a route of the admin port and a command of nodectl. The man page and the completion
-/// come from nodectl's help. A test compares the routes with docs/operating.md. `port_guard`
+/// come from nodectl's help. A test compares the routes with docs/reference/admin.md. `port_guard`
 /// demands a token of the admin port for each row.
 
 #include <understudy/core/seam.hpp>

@@ -6,7 +6,7 @@
 
 namespace understudy::web {
 
-/// docs/operating.md also lists these codes.
+/// docs/reference/admin.md also lists these codes.
 enum class exit_code : int {
   left = 0,         ///< the node stopped or left as requested, or the program only printed text
   undone = 1,       ///< the node stopped with an unfinished step, which the log names

@@ -34,7 +34,7 @@ public:
       : body_{std::move(body)}, route_{route} {}
 
   /// Returns a handle of the same node or client, whose calls and watchers address one member of a
-  /// combined machine. See docs/combining.md.
+  /// combined machine. See docs/developing/combining.md.
   template <member_tag_of<M> Tag> [[nodiscard]] caller<typename Tag::machine> member() const {
     return caller<typename Tag::machine>{body_, Tag::number};
   }

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Lets a typed CAF actor of the application be a part of a node (docs/parts.md).
+/// Lets a typed CAF actor of the application be a part of a node (docs/reference/parts.md).
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/component_messages.hpp>

@@ -31,7 +31,7 @@ namespace understudy {
 
 /// The options for starting a node. A new node needs `found` or `seeds`, and all other fields can
 /// keep their defaults. With `expect`, it founds a cluster together with its seeds.
-/// docs/options.md lists all options. Leave the fields that are marked as internal alone.
+/// docs/reference/options.md lists all options. Leave the fields that are marked as internal alone.
 struct node_options {
   std::string name = {}; ///< human-readable; at most 255 bytes
   bool found = false;    ///< makes a new cluster, unless a seed belongs to one
@@ -80,7 +80,8 @@ struct node_options {
   log_sink log = log_to_stderr;  ///< takes warnings; may be empty
   std::uint64_t random_seed = 0; ///< for ids and jitter; 0: from the operating system
 
-  /// Components and actors of the application that run inside the node: see docs/parts.md.
+  /// Components and actors of the application that run inside the node: see
+  /// docs/reference/parts.md.
   node_parts parts = {};
 
   /// If the cluster evicts this node while it runs, it enters again under a new id, behind the same
@@ -108,7 +109,8 @@ struct node_options {
   /// Internal: the profile whose times `set_timing` has written.
   understudy::timing times_of = timing::standard;
   /// The node and its named actors run although their types differ from the recorded ones. Once all
-  /// members have this option and the same types, the cluster records those. See docs/evolving.md.
+  /// members have this option and the same types, the cluster records those. See
+  /// docs/developing/evolving.md.
   bool accept_types = false;
 };
 

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Provides an ordered set whose copy takes constant time. docs/large-data.md is the manual.
+/// Provides an ordered set whose copy takes constant time. docs/developing/large-data.md is the
+/// manual.
 
 #include <understudy/containers/cow_container.hpp>
 #include <understudy/wire/archive.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Waits for locks without polling, and renews them. docs/structures.md is the manual.
+/// Waits for locks without polling, and renews them. docs/developing/structures.md is the manual.
 ///
 /// \code
 ///   const lock_client doors{system, node};

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Waits for jobs without polling. docs/structures.md is the manual.
+/// Waits for jobs without polling. docs/developing/structures.md is the manual.
 ///
 /// \code
 ///   const queue_client work{system, node};

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Runs an actor on one node at a time. docs/structures.md is the manual.
+/// Runs an actor on one node at a time. docs/developing/structures.md is the manual.
 ///
 /// \code
 ///   const auto scheduler = spawn_singleton(system, node, {.key = "scheduler"},

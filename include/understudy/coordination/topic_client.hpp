@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Subscribes actors and callbacks to `topics`. docs/topics.md is the manual.
+/// Subscribes actors and callbacks to `topics`. docs/developing/topics.md is the manual.
 ///
 /// \code
 ///   structures::topic_client{node}.subscribe({}, {"sport"}, [](const auto& batch) {

@@ -18,7 +18,7 @@
 /// The leader refuses such a command with `version_not_in_use` until `use_machine_version(2)` is
 /// committed. At that entry every node calls the state machine's `use_version(2)`, if it has that
 /// function. A node also calls it before it reads a later snapshot. A new cluster starts with the
-/// version of its founder. docs/evolving.md describes a whole release.
+/// version of its founder. docs/developing/evolving.md describes a whole release.
 
 #include <cstdint>
 #include <type_traits>

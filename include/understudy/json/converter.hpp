@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Converts between JSON and the bytes of a described type. docs/json.md lists the rules.
+/// Converts between JSON and the bytes of a described type. docs/reference/types.md lists the
+/// rules.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>

@@ -8,7 +8,7 @@
 ///   options.admin.api = understudy::describe<shop, order, invoice>();
 /// \endcode
 ///
-/// docs/json.md is the manual.
+/// docs/developing/json.md is the manual.
 
 #include <understudy/core/letter_port.hpp>
 #include <understudy/machine.hpp>

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Tests named actors without a cluster, in virtual time. docs/testing-actors.md is the manual.
+/// Tests named actors without a cluster, in virtual time. docs/developing/testing-actors.md is the
+/// manual.
 ///
 /// \code
 ///   understudy::testing::actor_bench bench;

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Makes parts for `node_options::parts` and `simulation_options::parts` (docs/parts.md).
+/// Makes parts for `node_options::parts` and `simulation_options::parts` (docs/reference/parts.md).
 ///
 /// The `source` of a part is an object that each node copies, or a function that takes a
 /// `const part_context&` and returns the object.

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Describes a part: code of the application that runs inside a node (docs/parts.md).
+/// Describes a part: code of the application that runs inside a node (docs/reference/parts.md).
 
 #include <understudy/core/tools/enum_text.hpp>
 

@@ -10,7 +10,7 @@
 ///   port.serve(spawn_node<shop>(system, options).value());
 /// \endcode
 ///
-/// `run_service` does this for you. docs/services.md is the manual.
+/// `run_service` does this for you. docs/developing/services.md is the manual.
 
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>

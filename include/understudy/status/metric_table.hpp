@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// The table of a node's metrics. The text for Prometheus, docs/metrics.md and the names that
-/// `node_metric` accepts come from it.
+/// The table of a node's metrics. The text for Prometheus, docs/reference/metrics.md and the names
+/// that `node_metric` accepts come from it.
 ///
 /// A metric is a row in this file. A row can read every field of these counters:
 ///
@@ -352,7 +352,7 @@ inline constexpr std::span<const metric_row> metric_table = detail::metric_rows:
   for (const auto& row : metric_table)
     if (without_labels(row.name) == name)
       return row;
-  throw std::invalid_argument{"unknown metric: see docs/metrics.md"};
+  throw std::invalid_argument{"unknown metric: see docs/reference/metrics.md"};
 }
 
 } // namespace understudy

@@ -26,7 +26,7 @@
 /// \endcode
 ///
 /// `check`, `since`, `added_in` and `service_name` work as in any state machine. See
-/// docs/combining.md.
+/// docs/developing/combining.md.
 
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>

@@ -10,7 +10,8 @@
 ///   node.submit(stock::take_ids{.key = "invoice", .count = 100});
 /// \endcode
 ///
-/// docs/structures.md is the manual. The bytes and the effect of a released command never change.
+/// docs/developing/structures.md is the manual. The bytes and the effect of a released command
+/// never change.
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>

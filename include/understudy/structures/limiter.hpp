@@ -9,7 +9,8 @@
 ///   node.submit(logins::take{.key = address, .rate = {.permits = 5, .per = 1min}});
 /// \endcode
 ///
-/// docs/structures.md is the manual. The bytes and the effect of a released command never change.
+/// docs/developing/structures.md is the manual. The bytes and the effect of a released command
+/// never change.
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>

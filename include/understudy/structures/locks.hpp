@@ -5,7 +5,7 @@
 /// Provides locks with leases, rising tokens, several permits and waiters in order.
 ///
 /// This is the state machine. `lock_client` (coordination/lock_client.hpp) waits for a lock and
-/// renews it. docs/structures.md is the manual.
+/// renews it. docs/developing/structures.md is the manual.
 ///
 /// A lease ends at its deadline or with a release. It does not end with a session, because an
 /// evicted holder may still run.

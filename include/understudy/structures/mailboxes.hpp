@@ -4,7 +4,7 @@
 /// \file
 /// Provides the state machine of named actors: their states, messages, answers and hosts.
 ///
-/// named.hpp runs the actors and calls them. docs/named-actors.md is the manual.
+/// named.hpp runs the actors and calls them. docs/developing/named-actors.md is the manual.
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>

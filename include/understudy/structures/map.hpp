@@ -10,7 +10,8 @@
 ///   node.query(logins::get{token});
 /// \endcode
 ///
-/// docs/structures.md is the manual. The bytes and the effect of a released command never change.
+/// docs/developing/structures.md is the manual. The bytes and the effect of a released command
+/// never change.
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>

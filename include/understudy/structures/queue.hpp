@@ -5,7 +5,7 @@
 /// Provides job queues with claims, delays, a count of attempts and waiting workers.
 ///
 /// This is the state machine. `queue_client` (coordination/queue_client.hpp) waits for work.
-/// docs/structures.md is the manual.
+/// docs/developing/structures.md is the manual.
 ///
 /// A job stays until a worker acknowledges it or a caller erases it. A claim that ends otherwise
 /// makes the job ready again, or failed after its last attempt.

@@ -9,8 +9,8 @@
 ///   node.submit(news::publish{"sport", "1:0"});
 /// \endcode
 ///
-/// coordination/topic_client.hpp subscribes to them, and docs/topics.md is the manual. The bytes
-/// and the effect of a released command never change.
+/// coordination/topic_client.hpp subscribes to them, and docs/developing/topics.md is the manual.
+/// The bytes and the effect of a released command never change.
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/core/usage_meter.hpp>

@@ -12,7 +12,7 @@
 /// The directory has one file for each `machine_version`. A file records the layouts of all types.
 /// For each sample it records the request, the reply and the snapshot after it. With that version
 /// in use, this build must read those bytes and write the same bytes. A file also records the
-/// snapshot after the switch from each older version. See docs/evolving.md.
+/// snapshot after the switch from each older version. See docs/developing/evolving.md.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>

@@ -35,7 +35,7 @@ struct sweep_options {
   std::chrono::seconds time_limit{0}; ///< time after which no run begins; 0: no limit
   /// Called after each run that kept the rules, one at a time.
   std::function<void(const run_plan&, random_run&, const run_summary&)> done = {};
-  std::vector<node_part> parts = {}; ///< the parts of every node: see docs/parts.md
+  std::vector<node_part> parts = {}; ///< the parts of every node: see docs/reference/parts.md
   guest_maker guest = {};            ///< see testing/sweeps/run_guest.hpp
 };
 

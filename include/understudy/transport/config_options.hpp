@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Takes a node's options from CAF's configuration file and command line (docs/options.md).
+/// Takes a node's options from CAF's configuration file and command line
+/// (docs/reference/options.md).
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_options.hpp>

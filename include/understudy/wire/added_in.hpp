@@ -11,7 +11,8 @@
 /// \endcode
 ///
 /// The mark itself takes no bytes. So data of version 1 is what the type wrote before it had marks.
-/// A field that the data lacks keeps its initial value. docs/evolving.md describes a whole release.
+/// A field that the data lacks keeps its initial value. docs/developing/evolving.md describes a
+/// whole release.
 
 #include <cstdint>
 #include <tuple>

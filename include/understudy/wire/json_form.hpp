@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Chooses the JSON of the types that have two forms. docs/types.md lists them.
+/// Chooses the JSON of the types that have two forms. docs/reference/types.md lists them.
 
 #include <cstdint>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// The exit codes of nodectl. --help and docs/operating.md also list them.
+/// The exit codes of nodectl. --help and docs/reference/admin.md also list them.
 
 namespace nodectl {
 

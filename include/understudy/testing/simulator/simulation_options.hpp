@@ -38,7 +38,7 @@ struct simulation_options {
   double crash_noticed = 1;          ///< probability that other nodes are notified of a crash
   std::uint64_t digest_every = 16;   ///< states are compared at multiples of this index; > 0
   std::size_t events_kept = 200;     ///< number of recent events in the report of a failed run
-  std::vector<node_part> parts = {}; ///< the parts of every node: see docs/parts.md
+  std::vector<node_part> parts = {}; ///< the parts of every node: see docs/reference/parts.md
 };
 
 /// Draws the pace of one node. Each node has its own clock.

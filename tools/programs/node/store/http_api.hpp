@@ -62,7 +62,7 @@ public:
     }
   }
 
-  /// Returns the routes as the table in docs/http.md.
+  /// Returns the routes as the table in docs/node/http.md.
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(routes); }
 
 private:

@@ -57,9 +57,10 @@ struct metrics_view {
   return understudy::prometheus_text(v.status, program_metrics(v)).value();
 }
 
-/// Returns the tables in docs/metrics.md.
+/// Returns the tables in docs/reference/metrics.md.
 [[nodiscard]] inline std::string metrics_as_markdown() {
-  return understudy::markdown_table(understudy::node_metrics({})) + "\nThe node program adds:\n\n"
+  return understudy::markdown_table(understudy::node_metrics({}))
+         + "\nA service adds these. Only the node program has those of the table:\n\n"
          + understudy::markdown_table(program_metrics({}));
 }
 
