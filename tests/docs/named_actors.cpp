@@ -114,7 +114,7 @@ void route_tenants(understudy::service<structures::mailboxes>& here, const tenan
 
 bool an_idle_cart_expires() {
   understudy::testing::actor_bench bench;
-  if (!bench.host({structures::kind<cart>(serve)}))
+  if (!bench.host({structures::kind<cart>()}))
     return false;
   const auto count = bench.request<cart>("42", cart::add{"tea"});
   bench.advance(24h);
