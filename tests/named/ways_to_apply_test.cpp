@@ -293,8 +293,8 @@ TEST_CASE("the digests show a command whose replies differ on each way") {
     REQUIRE(in.apply_among_others({"diverge"}));
     CHECK(in.first.wait_until([](const auto& is) { return !is.divergences.empty(); }, patience));
     REQUIRE(in.at.wait_until([](const auto& is) { return !is.divergences.empty(); }, patience));
-    CHECK(in.stored().size() == 41);
-    CHECK(test_support::eventually([&] { return in.reads().reads_forwarded > 0; }));
+    CHECK(test_support::eventually(
+        [&] { return in.stored().size() == 41 && in.reads().reads_forwarded > 5; }));
   });
 }
 

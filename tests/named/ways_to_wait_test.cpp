@@ -170,14 +170,15 @@ void ring_bell(const wait_terms& how, std::uint64_t) {
 }
 
 std::vector<way> all_ways() {
+  static constexpr read_options at_leader{.at_leader = true}; // follows the replies to the waiters
   const auto at_door = [](const caller<site>& at) {
-    return got(at.member<doors>().query(locks<>::describe{"door"})).value().waiters;
+    return got(at.member<doors>().query(locks<>::describe{"door"}, at_leader)).value().waiters;
   };
   const auto at_queue = [](const caller<site>& at) {
-    return got(at.member<jobs>().query(queue<>::count{"mail"})).value().waiters;
+    return got(at.member<jobs>().query(queue<>::count{"mail"}, at_leader)).value().waiters;
   };
   const auto in_mailboxes = [](const caller<site>& at) {
-    return got(at.member<bells>().query(mail::get_usage{})).value().waiting;
+    return got(at.member<bells>().query(mail::get_usage{}, at_leader)).value().waiting;
   };
   return {{"a watcher", wait_for_mark, set_mark, {}, 5s},
           {"a read", poll_for_mark, set_mark, {}, 10s},
