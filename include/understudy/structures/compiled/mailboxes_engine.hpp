@@ -164,7 +164,7 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::declare_layouts& c, const appl
     const auto& states = all_.states; // a stored state proves that an older host has run the kind
     for (const auto& [kind, layout] : c.kinds)
       if (const auto next = states.lower_bound(kind + '/');
-          next == states.end() || mail::kind_in(next->first) != kind)
+          next == states.end() || !next->first.starts_with(kind + '/'))
         all_.layouts.add_provisional(kind, layout);
     return true;
   }
