@@ -79,6 +79,8 @@ if(TARGET orders)
     understudy_test(compatibility.${release}_orders_test
       ${release}_orders_test "${folder}/releases")
   endforeach()
+  understudy_test(compatibility.orders_update "${tests}/system/orders_update"
+    $<TARGET_FILE:orders> $<TARGET_FILE:sixth_release_orders_service> $<TARGET_FILE:nodectl>)
 endif()
 
 # This program only has to compile.
