@@ -683,4 +683,13 @@ TEST_CASE("the status has a line for each divergence") {
   CHECK(says(nodectl::status_table({status}), "\nann differs from bob in entries 7 to 9\n"));
 }
 
+TEST_CASE_FIXTURE(fixture, "finish-update takes no step while a member reports a problem") {
+  auto status = status_of("11", "ann", "leader");
+  status["members"][1]["report"] = {{"problem", "its host is refused"}};
+  auto& sent = nodes.answers["a:1 GET /admin/status"] = {.status = 200, .body = status};
+  sent.bytes = status.dump();
+  CHECK(run({"finish-update"}) == exit_code::no);
+  CHECK(err.find("bob reports: its host is refused") != std::string::npos);
+}
+
 } // namespace nodectl_test

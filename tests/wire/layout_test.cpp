@@ -112,7 +112,7 @@ TEST_CASE("a save that may follow a pointer runs only for values that the state 
 
 TEST_CASE("a layout keeps its bytes, because clusters store them") {
   using sample = std::variant<marked, std::vector<first::color>, std::array<double, 2>>;
-  CHECK(build<sample>().layout_in(2).digest == 1U);
+  CHECK(build<sample>().layout_in(2).digest == 16'735'087'455'876'565'532U);
 }
 
 } // namespace layout_test

@@ -24,6 +24,7 @@ public:
       : told_{told}, service_{service}, out_{out} {}
 
   void run() {
+    require_sound_members();
     const auto steps = open_steps();
     for (const auto& step : steps)
       if (step.starts_with("update "))
@@ -38,6 +39,15 @@ public:
   }
 
 private:
+  /// A host whose types are refused counts in no step. It only keeps its node from being ready.
+  void require_sound_members() {
+    const auto status = service_.fetch(plain_request("status"));
+    for (const auto& one : status["members"].items)
+      if (const auto problem = one["report"]["problem"].text; !problem.empty())
+        service_.refuse("nothing has changed, because " + one["name"].text
+                        + " reports: " + problem);
+  }
+
   /// A node lists the steps in their safe order, as commands of nodectl.
   [[nodiscard]] std::vector<std::string> open_steps() {
     const auto status = service_.fetch(plain_request("status"));
