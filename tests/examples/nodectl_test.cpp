@@ -5,6 +5,7 @@
 #include "raft/support/entries.hpp"
 #include "support/scratch.hpp"
 #include <nodectl/commands.hpp>
+#include <nodectl/finish_update.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -688,8 +689,11 @@ TEST_CASE_FIXTURE(fixture, "finish-update takes no step while a member reports a
   status["members"][1]["report"] = {{"problem", "its host is refused"}};
   auto& sent = nodes.answers["a:1 GET /admin/status"] = {.status = 200, .body = status};
   sent.bytes = status.dump();
-  CHECK(run({"finish-update"}) == exit_code::no);
-  CHECK(err.find("bob reports: its host is refused") != std::string::npos);
+  const auto line = read({"--admin", "a:1", "finish-update"});
+  std::ostringstream text;
+  data_client service{line.options, nodes, text};
+  CHECK_THROWS_AS(update_finisher(line.options, service, text).run(), command_end);
+  CHECK(text.str().find("bob reports: its host is refused") != std::string::npos);
 }
 
 } // namespace nodectl_test
