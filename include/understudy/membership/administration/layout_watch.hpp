@@ -10,9 +10,7 @@
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/layout_votes.hpp>
 
-#include <chrono>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -26,13 +24,11 @@ public:
     const auto* own = find(*s.view.newest.content, s.self);
     if (!options.types.list || !own || own->status != standing::present)
       return order_.withdraw(requests);
-    if (!began_) {
-      began_ = s.now;
+    if (!std::exchange(has_begun_, true))
       for (auto& line : options.types.omitted_fields())
         warn(std::move(line), s);
-    }
     compare(options, s);
-    if (awaits_founders(options, *began_ + founders_timeout, s)
+    if (awaits_founders(options, *own, *s.view.committed.content)
         || !has_to_vote(options, *s.view.committed.content)
         || s.view.committed.content->layout.digest != compared_)
       return order_.withdraw(requests);
@@ -43,17 +39,12 @@ public:
   }
 
 private:
-  /// Time after which a cluster with fewer than `expect` members records its first layout.
-  static constexpr interval founders_timeout = std::chrono::minutes{1};
-
-  /// Of the nodes with `expect`, one is the only member at first. It may have the bad build.
-  [[nodiscard]] static bool awaits_founders(const monitor_options& options, instant until,
-                                            monitor_context& s) {
-    const auto& in = *s.view.committed.content;
-    if (in.layout.version > 0 || in.members.size() >= options.expect || s.now >= until)
-      return false;
-    s.out.wake(until);
-    return true;
+  /// Of the nodes with `expect`, the founder may be the only member at first. It may have the bad
+  /// build, so it withholds its vote until it has seen the other nodes.
+  [[nodiscard]] bool awaits_founders(const monitor_options& options, const member& own,
+                                     const configuration& in) {
+    has_seen_all_ = has_seen_all_ || in.members.size() >= options.expect;
+    return !has_seen_all_ && !options.returning && own.entered == log_index{1};
   }
 
   static void warn(std::string text, monitor_context& s) {
@@ -88,7 +79,8 @@ private:
     return vote != own_.digest || all_vote_for(in, own_);
   }
 
-  std::optional<instant> began_;
+  bool has_begun_ = false;
+  bool has_seen_all_ = false;
   std::uint64_t compared_ = 0; ///< the digest of the last layout that was compared
   recorded_layout own_;
   own_order order_;
