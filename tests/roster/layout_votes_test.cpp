@@ -37,6 +37,11 @@ TEST_CASE("a member that returns to the recorded layout withdraws its vote") {
   CHECK(with_layout_vote(now, {2}, bad).value().layout == good);
 }
 
+TEST_CASE("a repeated vote leaves the configuration as it is") {
+  const auto both = with_layout_vote(with_layout_vote(two, {1}, bad).value(), {2}, good).value();
+  CHECK(with_layout_vote(both, {1}, bad) == both);
+}
+
 TEST_CASE("a layout needs the versions in use") {
   CHECK_FALSE(with_layout_vote(two, {1}, {1, 3, bytes{"late"}}));
   auto older = two;

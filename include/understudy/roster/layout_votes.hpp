@@ -37,7 +37,9 @@ namespace understudy::detail {
   });
   if (own == next.layout)
     return next;
-  next.layout_votes.push_back({who, own.digest});
+  // A member that lags repeats its vote. The order by id keeps that from appending an entry.
+  next.layout_votes.insert(std::ranges::lower_bound(next.layout_votes, who, {}, &layout_vote::who),
+                           {who, own.digest});
   if (all_vote_for(next, own)) {
     next.layout = own;
     next.layout_votes.clear();
