@@ -49,8 +49,8 @@ public:
       : body_{std::move(body)}, cursor_{std::make_shared<watch_cursor>(body_, from, route, how)} {}
 
   /// Returns the next changes as soon as there are any, or an empty batch after `wait`. A failure
-  /// skips no change. docs/developing/watching.md lists the failures. The call continues if the
-  /// watcher is destroyed, and ends with its node or client.
+  /// skips no change. docs/reference/state-machines.md lists the failures. The call continues if
+  /// the watcher is destroyed, and ends with its node or client.
   [[nodiscard]] std::future<batch> next(interval wait = wait_default) {
     std::future<batch> result;
     detail::read_changes<M>(*cursor_, wait, detail::fulfiller_of(result), true);

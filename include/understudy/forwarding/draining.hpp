@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Drains the request forwarder when its node leaves (docs/operating/membership.md).
+/// Drains the request forwarder when its node leaves (docs/reference/membership.md).
 ///
 /// A draining forwarder refuses new calls with `stopped`. That error guarantees that nothing was
 /// applied, so the caller can try another node immediately. The node leaves once the open calls

@@ -3,7 +3,7 @@
 
 /// \file
 /// Takes a node out of service, permanently or until it restarts. The steps have a common time
-/// limit (docs/operating/membership.md).
+/// limit (docs/reference/membership.md).
 ///
 /// The remaining members can continue at every step. A node that leaves gives up its seat and its
 /// place in the roster. A node that only stops keeps its place, but hands over leadership and

@@ -20,7 +20,7 @@
 ///   entry. Until then its log may end with an earlier leader's tail that turns leases off. A
 ///   release without leases never counts, because it cannot read the setting.
 /// - A clock may stop while its host is suspended, or run more than twice as fast as another. The
-///   operator must rule that out (docs/operating/cluster.md).
+///   operator must rule that out (docs/operating/networks.md).
 ///
 /// A paused process finds its lease expired, because its clock kept running. The driver reads the
 /// time after it has taken each batch of requests, and the reply is valid for that time. Another

@@ -4,7 +4,7 @@
 /// \file
 /// Records how a build stores its types, and checks a build against such a record.
 ///
-/// docs/developing/evolving.md lists the changes that the check refuses.
+/// docs/reference/versions.md lists the changes that the check refuses.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
