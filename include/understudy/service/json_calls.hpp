@@ -150,7 +150,7 @@ private:
         why.detail = "'" + newest_field + "' is an added field: " + why.detail;
       // A stored reply cannot change its text.
       if (why.code == errc::version_not_in_use && why.detail.ends_with("submit raise_version"))
-        why.detail += " with nodectl raise-kinds";
+        why.detail += " with nodectl finish-update";
       return error_answer(why, is_retry);
     }
   };
