@@ -8,4 +8,4 @@ FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
-target_link_libraries(service PRIVATE understudy::compiled)
+target_link_libraries(service PRIVATE understudy::compiled_service)
