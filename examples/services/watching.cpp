@@ -42,6 +42,7 @@ void start(understudy::service<inventory>& here) {
   for (const auto& change : changes.value())
     if (const auto* restocked = change.as<inventory::restock>())
       copy[restocked->command.article] = restocked->reply;
+  std::cout << "the copy has " << copy["apple"] << " apples and " << copy["pear"] << " pears\n";
 
   if (copy != inventory::stock_list{{"apple", 3}, {"pear", 2}})
     throw std::runtime_error{"the copy differs from the stock"};

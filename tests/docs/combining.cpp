@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code on the pages docs/developing/combining.md and docs/developing/evolving.md. It is
-// compiled, and not run.
+// The code of docs/developing/combining.md and docs/developing/evolving.md. It runs the command of
+// the combined machine.
 
-#include <understudy/node.hpp>
+#include <understudy/coordination/lock_client.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/locks.hpp>
 #include <understudy/structures/map.hpp>
 
+#include "lone_node.hpp"
+
 #include <cstdint>
+#include <iostream>
 #include <string>
 
 namespace combining {
@@ -50,10 +53,6 @@ struct service : understudy::combined<service, logins, settings, editors> {
   }
 };
 
-understudy::expected<void> check(const edit& what) {
-  return understudy::check_command<service>(understudy::encode_command<service>(what));
-}
-
 } // namespace guarded
 
 struct inventory {
@@ -93,3 +92,20 @@ struct hub : understudy::combined<hub, deliveries> {
 };
 
 } // namespace combining
+
+UNDERSTUDY_MESSAGES_OF(page_messages, combining::guarded::service)
+
+int main() {
+  using combining::editors;
+  using combining::guarded::edit;
+  lone_node<combining::guarded::service> here;
+  auto& system = here.system;
+  const auto& node = here.node;
+
+  const understudy::structures::lock_client doors{system, node.member<editors>()};
+  const auto held = doors.acquire({.key = "color"}).get().value();
+  for (const std::string key : {"color", "font"}) {
+    const auto edited = node.submit(edit{key, "default", held.token()}).get();
+    std::cout << (edited ? key + " is changed" : edited.error().detail) << '\n';
+  }
+}

@@ -5,26 +5,33 @@
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/queue_client.hpp>
 
-#include <chrono>
-#include <string>
+#include "lone_node.hpp"
 
-namespace locks_page {
+#include <chrono>
+#include <functional>
+#include <iostream>
+#include <stop_token>
+#include <string>
 
 using namespace std::chrono_literals;
 namespace st = understudy::structures;
 
-bool write_page(st::fencing_token token);
-bool send_mail(const std::string& text);
+UNDERSTUDY_MESSAGES_OF(page_messages, st::locks<>, st::queue<>)
+
+void write_report(st::fencing_token) {}
 
 void report(caf::actor_system& system, const understudy::caller<st::locks<>>& node) {
   const st::lock_client doors{system, node};
   const auto held = doors.acquire({.key = "report", .lease = 10s, .wait = 1min}).get();
-  while (held && held->is_held() && write_page(held->token())) {
-  }
+  if (held && held->is_held())
+    write_report(held->token());
+
+  if (const auto rival = doors.acquire({.key = "report", .wait = 100ms}).get(); !rival)
+    std::cout << rival.error() << '\n';
 }
 
 void produce(const understudy::caller<st::queue<>>& node) {
-  node.submit(st::queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {10s}}).wait();
+  node.submit(st::queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {1s}}).wait();
 }
 
 void synchronize(const understudy::caller<st::queue<>>& node) {
@@ -32,9 +39,11 @@ void synchronize(const understudy::caller<st::queue<>>& node) {
   node.submit(st::queue<>::enqueue_unique{sync, st::unique_until::claimed}).wait();
 }
 
-void work(caf::actor_system& system, const understudy::caller<st::queue<>>& node) {
+void work(caf::actor_system& system, const understudy::caller<st::queue<>>& node,
+          const std::stop_token& stop, const std::function<bool(const std::string&)>& send_mail) {
   const st::queue_client worker{system, node};
-  while (const auto job = worker.take({.keys = {"mail"}, .limit = 5min}).get()) {
+  while (const auto job = worker.take({.keys = {"mail"}, .limit = 5min}, stop).get()) {
+    std::cout << "attempt " << job->attempts() << ": " << job->payload() << '\n';
     if (send_mail(job->payload()))
       job->acknowledge();
     else
@@ -42,4 +51,17 @@ void work(caf::actor_system& system, const understudy::caller<st::queue<>>& node
   }
 }
 
-} // namespace locks_page
+void send_after_one_failure() {
+  lone_node<st::queue<>> here;
+  std::stop_source sent;
+  int attempts = 0;
+  produce(here.node);
+  work(here.system, here.node, sent.get_token(),
+       [&](const std::string&) { return ++attempts > 1 && sent.request_stop(); });
+}
+
+int main() {
+  send_after_one_failure();
+  lone_node<st::locks<>> here;
+  report(here.system, here.node);
+}

@@ -1,53 +1,93 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code of docs/developing/structures.md for the map and the rate limiter.
+// The code of docs/developing/structures.md for the map, views, counters and the rate limiter.
 
-#include <understudy/node.hpp>
+#include <understudy/structures/counters.hpp>
 #include <understudy/structures/limiter.hpp>
 #include <understudy/structures/map.hpp>
+
+#include "lone_node.hpp"
 
 #include <chrono>
 #include <iostream>
 #include <string>
 
-namespace structures_page {
-
 using namespace std::chrono_literals;
+namespace st = understudy::structures;
 
-using logins = understudy::structures::map<std::string, std::string>;
+using logins = st::map<std::string, std::string>;
+UNDERSTUDY_MESSAGES_OF(page_messages, logins, st::counters<>, st::limiter<>)
 
-bool promote(const understudy::caller<logins>& node, const std::string& token) {
-  const auto old = node.query(logins::get{token}).get().value().value_or(logins::entry{});
-  const logins::put next{.key = token,
-                         .value = old.value + ",admin",
-                         .keep_ttl = true,
-                         .only_if = understudy::structures::has_revision(old.revision)};
-  return node.submit(next).get().value().done; // false: read again, and repeat
+void log_in(const understudy::caller<logins>& node) {
+  node.submit(logins::put{.key = "eu/7f3a", .value = "ann", .ttl = 30min}).wait();
+  if (const auto found = node.query(logins::get{"eu/7f3a"}).get().value())
+    std::cout << found->value << " is logged in\n";
 }
 
-logins::transact rotation(const std::string& old_token, const std::string& new_token,
-                          const std::string& user) {
-  logins::transact rotate{{logins::erase{old_token, understudy::structures::is_present},
-                           logins::put{new_token, user, 30min}}};
-  return rotate;
+void promote(const understudy::caller<logins>& node) {
+  const auto old = node.query(logins::get{"eu/7f3a"}).get().value().value_or(logins::entry{});
+  for (const std::string role : {"admin", "editor"}) {
+    const logins::put next{.key = "eu/7f3a",
+                           .value = old.value + ',' + role,
+                           .keep_ttl = true,
+                           .only_if = st::has_revision(old.revision)};
+    std::cout << role << (node.submit(next).get().value().done ? ": added\n" : ": read again\n");
+  }
+}
+
+void rotate_cookie(const understudy::caller<logins>& node) {
+  for (const std::string cookie : {"eu/91c0", "eu/e5d2"}) {
+    const logins::transact rotate{
+        {logins::erase{"eu/7f3a", st::is_present}, logins::put{cookie, "ann,admin", 30min}}};
+    std::cout << cookie << (node.submit(rotate).get().value().done ? " is valid\n" : " is late\n");
+  }
 }
 
 void print(const understudy::caller<logins>& node) {
-  logins::list rest{.keys = understudy::structures::with_prefix("eu/")};
+  logins::list rest{.keys = st::with_prefix("eu/")};
   do {
     const auto page = node.query(rest).get().value();
-    for (const auto& [token, login] : page.items)
-      std::cout << token << ' ' << login.value << '\n';
+    for (const auto& [cookie, login] : page.items)
+      std::cout << cookie << ' ' << login.value << '\n';
     rest.keys.from = page.next;
   } while (rest.keys.from);
 }
 
-understudy::interval wait_for(const understudy::caller<understudy::structures::limiter<>>& node,
-                              const std::string& address) {
-  using attempts = understudy::structures::limiter<>;
-  const attempts::take one{.key = address, .rate = {.permits = 5, .per = 1min, .burst = 10}};
-  const auto allowed = node.submit(one).get().value();
-  return allowed.granted ? 0s : allowed.retry_after;
+bool is_logged_in(const understudy::node<logins>& node, const std::string& cookie) {
+  const auto reader = node.reader().value(); // keep it
+  const auto view = reader.view();
+  return view.age() < 1s && view->find(cookie, view.stamp()) != nullptr;
 }
 
-} // namespace structures_page
+void sell(const understudy::caller<st::counters<>>& node) {
+  using stock = st::counters<>;
+  node.submit(stock::add{.key = "tea", .by = 3}).wait();
+  for (const auto* customer : {"ann", "bob"}) {
+    const auto sold = node.submit(stock::add{.key = "tea", .by = -2, .least = 0}).get().value();
+    std::cout << customer << (sold.done ? " gets two, " : " gets none, ") << sold.value
+              << " left\n";
+  }
+}
+
+void reset_passwords(const understudy::caller<st::limiter<>>& node) {
+  const st::limiter<>::take one{.key = "192.0.2.7", .rate = {.permits = 2, .per = 24h}};
+  for (int attempt = 1; attempt <= 3; ++attempt) {
+    const auto got = node.submit(one).get().value();
+    if (got.granted)
+      std::cout << "allowed, " << got.remaining << " left\n";
+    else
+      std::cout << "wait " << std::chrono::ceil<std::chrono::hours>(got.retry_after) / 1h
+                << " hours\n";
+  }
+}
+
+int main() {
+  sell(lone_node<st::counters<>>{}.node);
+  reset_passwords(lone_node<st::limiter<>>{}.node);
+
+  const lone_node<logins> here;
+  log_in(here.node);
+  promote(here.node);
+  rotate_cookie(here.node);
+  print(here.node);
+}
