@@ -60,7 +60,8 @@ struct metrics_view {
 /// Returns the tables in docs/reference/metrics.md.
 [[nodiscard]] inline std::string metrics_as_markdown() {
   return understudy::markdown_table(understudy::node_metrics({}))
-         + "\nA service adds these. Only the node program has those of the table:\n\n"
+         + "\nEvery service adds these metrics. Only the node program has those that begin with "
+           "`understudy_table_`:\n\n"
          + understudy::markdown_table(program_metrics({}));
 }
 
