@@ -1,6 +1,29 @@
 # The examples of the releases must compile and work unchanged. compatibility/ has a folder for each
 # release, with the examples that differ from those of all earlier releases.
 
+# Deployments in which half of the nodes have the monitor of the last release. They need its commit.
+file(STRINGS "${PROJECT_SOURCE_DIR}/CHANGELOG.md" release REGEX "^## .*: commit " LIMIT_COUNT 1)
+string(REGEX REPLACE ".* " "" release "${release}")
+execute_process(COMMAND git cat-file -e ${release} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
+  RESULT_VARIABLE lacks_release OUTPUT_QUIET ERROR_QUIET)
+if(lacks_release)
+  understudy_test(compatibility.released_monitor
+    sh -c "echo 'the history lacks commit ${release}' && exit 77")
+else()
+  set(sources "${tests}/testing/released_monitor")
+  set(copy "${CMAKE_CURRENT_BINARY_DIR}/monitor_of_${release}")
+  add_custom_command(OUTPUT "${copy}/monitor.cpp" DEPENDS "${sources}/extract"
+    COMMAND "${sources}/extract" ${release} "${copy}" VERBATIM)
+  add_library(released_monitor STATIC "${copy}/monitor.cpp")
+  target_include_directories(released_monitor PRIVATE "${copy}" "${tests}")
+  target_link_libraries(released_monitor PRIVATE understudy_dev understudy::compiled_testing)
+  target_compile_options(released_monitor PRIVATE ${understudy_optimization})
+  add_executable(test_released_monitor "${sources}/deployments_test.cpp")
+  target_link_libraries(test_released_monitor PRIVATE released_monitor understudy_test_main)
+  understudy_reuse_code(test_released_monitor understudy_compiled_testing)
+  understudy_test(compatibility.released_monitor test_released_monitor)
+endif()
+
 if(NOT UNDERSTUDY_CAF)
   return()
 endif()
