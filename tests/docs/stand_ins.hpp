@@ -78,3 +78,5 @@ template <class Value> using future_of = std::future<understudy::expected<Value>
 template <class Call> using awaited = decltype(std::declval<Call>().await_resume());
 
 } // namespace stand_ins
+
+UNDERSTUDY_MESSAGES_OF(stand_in_messages, stand_ins::M, stand_ins::K)
