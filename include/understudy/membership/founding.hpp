@@ -43,7 +43,7 @@ namespace understudy {
   first.voters = {options.self.id};
   first.machine_version = options.self.machine_version;
   first.protocol_version = protocol_to_use(options.self.protocol_version);
-  if (options.types.list && options.expect <= 1) // several founders have to agree first
+  if (options.types.list)
     first.layout = options.types.layout_in(first.machine_version);
   fit_to_protocol(first);
   return first;

@@ -28,8 +28,7 @@ public:
       for (auto& line : options.types.omitted_fields())
         warn(std::move(line), s);
     compare(options, s);
-    if (awaits_founders(options, *own, *s.view.committed.content)
-        || !has_to_vote(options, *s.view.committed.content)
+    if (!has_to_vote(options, *s.view.committed.content)
         || s.view.committed.content->layout.digest != compared_)
       return order_.withdraw(requests);
     const declare_versions vote{
@@ -39,14 +38,6 @@ public:
   }
 
 private:
-  /// Of the nodes with `expect`, the founder may be the only member at first. It may have the bad
-  /// build, so it withholds its vote until it has seen the other nodes.
-  [[nodiscard]] bool awaits_founders(const monitor_options& options, const member& own,
-                                     const configuration& in) {
-    has_seen_all_ = has_seen_all_ || in.members.size() >= options.expect;
-    return !has_seen_all_ && !options.returning && own.entered == log_index{1};
-  }
-
   static void warn(std::string text, monitor_context& s) {
     s.out.tell(node_event{.what = node_event::kind::types_doubtful, .detail = std::move(text)});
   }
@@ -80,7 +71,6 @@ private:
   }
 
   bool has_begun_ = false;
-  bool has_seen_all_ = false;
   std::uint64_t compared_ = 0; ///< the digest of the last layout that was compared
   recorded_layout own_;
   own_order order_;
