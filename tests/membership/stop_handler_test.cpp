@@ -48,17 +48,23 @@ TEST_CASE("stops that take the majority pass their seats 1 s after the newest ma
   CHECK(b.voters() == ids({1, 4, 5}));
 }
 
-TEST_CASE("a crashed voter loses its seat early if the majority of a stop needs it") {
+TEST_CASE("a crashed or silent voter loses its seat early if the majority of a stop needs it") {
   durable_drill b{0};
   for (std::uint64_t id = 1; id <= 7; ++id) {
     b.add(id, 1, 5);
     b.run(1s);
   }
-  b.crash(4);
-  b.crash(5);
+  SUBCASE("the leader knows that the processes have ended") {
+    b.crash(4);
+    b.crash(5);
+  }
+  SUBCASE("the processes may only pause") {
+    b.stop(4);
+    b.stop(5);
+  }
   for (const auto id : {1U, 2U, 3U})
     b.ask(id, stop_announced{});
-  b.run(8500ms);
+  b.run(9s);
   CHECK(b.voters().size() == 3);
   CHECK(detail::is_among(b.voters(), member_id{6}));
   CHECK(detail::is_among(b.voters(), member_id{7}));
