@@ -208,6 +208,10 @@ template <class T> inline constexpr bool is_base_class<cereal::base_class<T>> = 
 /// The items that a cereal::BinaryData<T> points to.
 template <class T> using item_of = std::remove_cv_t<std::remove_pointer_t<std::decay_t<T>>>;
 
+/// Unlike the shapes in shape.hpp, this needs the definition of the archive.
+template <>
+inline constexpr shape shape_of<bytes>{shape_sort::list, unfold_types<output_archive, char>};
+
 } // namespace detail
 
 /// Receives the bytes of an `output_archive` piece by piece.

@@ -7,7 +7,6 @@
 /// A node records the layout of any state machine this way. wire/describe.hpp cannot do that,
 /// because it passes another archive to each `serialize`, and not every program compiles with it.
 
-#include <understudy/core/bytes.hpp>
 #include <understudy/wire/not_stored.hpp>
 #include <understudy/wire/plain_struct.hpp>
 #include <understudy/wire/spelling.hpp>
@@ -158,8 +157,6 @@ template <class T> consteval shape general_shape() {
 template <class T> inline constexpr shape wrapper_shape{shape_sort::wrapper, unfold_value<T>};
 
 template <class T> inline constexpr shape shape_of = general_shape<T>();
-template <>
-inline constexpr shape shape_of<bytes>{shape_sort::list, unfold_types<output_archive, char>};
 template <class T>
 inline constexpr shape shape_of<std::optional<T>> = shape_with<T>(shape_sort::optional);
 template <class... Ts>
