@@ -90,4 +90,5 @@ int main() {
   promote(here.node);
   rotate_cookie(here.node);
   print(here.node);
+  return is_logged_in(here.node, "eu/91c0") && !is_logged_in(here.node, "eu/7f3a") ? 0 : 1;
 }
