@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(guest_book LANGUAGES CXX)
 
-find_package(understudy 0.7 REQUIRED COMPONENTS service OPTIONAL_COMPONENTS compiled_testing)
+find_package(understudy 0.8 REQUIRED COMPONENTS service OPTIONAL_COMPONENTS compiled_testing)
 
 add_executable(guest_service service.cpp)
 target_link_libraries(guest_service PRIVATE understudy::compiled_service)

@@ -27,7 +27,8 @@ understudy_stage(processes
 # The tests of the released order services read the data that their releases have stored.
 understudy_stage(manual
   compile_fail.* docs.* example.* install.prefix install.starter
-  compatibility.fifth_release_orders_test compatibility.sixth_release_orders_test)
+  compatibility.fifth_release_orders_test compatibility.sixth_release_orders_test
+  compatibility.seventh_release_orders_test)
 
 understudy_stage(released compatibility.*)
 understudy_stage(packages install.*)

@@ -43,7 +43,7 @@ function(understudy_released target source library)
     understudy_test(compatibility.${target}
       "${tests}/system/job_service" $<TARGET_FILE:${target}>)
     set_tests_properties(compatibility.${target} PROPERTIES RUN_SERIAL ON)
-  elseif(NOT name MATCHES "^(bank|client|service)$") # these need a cluster, and are only built
+  elseif(NOT name MATCHES "^(bank|chat|client|service)$") # these need a cluster, and are only built
     understudy_example_test(compatibility ${target} ${name})
   endif()
 endfunction()

@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG a63e605c45b5982a788e406703aedc197b62609b) # 0.6.0
+  GIT_TAG 8d3312993de1cfd75497a7a5914b70657b0cc56a) # 0.7.0
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)

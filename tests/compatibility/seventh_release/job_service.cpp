@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: BSL-1.0
+// A service with login sessions, a rate limiter, a job queue and one scheduler, in one log:
+//   job_service --name a --listen 127.0.0.1:7001 --found
+//   job_service --name b --seed 127.0.0.1:7001
+// Each process has a visitor that places orders, and a worker. SIGTERM makes it leave. Add
+// --admin 127.0.0.1:9001 for nodectl.
+
+#include <understudy/coordination/queue_client.hpp>
+#include <understudy/coordination/singleton.hpp>
+#include <understudy/service.hpp>
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/limiter.hpp>
+#include <understudy/structures/map.hpp>
+
+#include <iostream>
+#include <syncstream>
+
+using namespace std::chrono_literals;
+namespace us = understudy;
+namespace st = understudy::structures;
+
+using session_map = st::map<std::string, std::string>; // from a cookie to its user
+using job_queue = st::queue<std::string>;
+
+struct sessions : us::as_member<1, session_map, 2> {};
+struct limits : us::as_member<2, st::limiter<>, 2> {};
+struct jobs : us::as_member<3, job_queue, 2> {};
+struct leases : us::as_member<4, st::locks<>, 2> {};
+
+struct shop : us::combined<shop, sessions, limits, jobs, leases> {
+  static constexpr std::uint32_t machine_version = 2;
+  using versions = us::version_table<us::raises_member<2, jobs, 3>>;
+
+  struct order {
+    using reply = st::job_id; ///< 0: the user has exceeded the rate
+    std::string cookie;
+  };
+  struct plan_report {
+    using reply = st::job_id;
+    st::fencing_token token;
+  };
+  using commands = us::commands<order, plan_report>;
+
+  static st::job_id apply(const order& what, transaction& all) {
+    const auto user = all.query<sessions>(session_map::get{what.cookie});
+    if (!user)
+      us::refuse("the session has ended");
+    if (!all.apply<limits>(st::limiter<>::take{user->value, {.permits = 40}}).granted)
+      return {};
+    return all.apply_last<jobs>(job_queue::push{"work", "parcel for " + user->value}).id;
+  }
+
+  static st::job_id apply(const plan_report& what, transaction& all) {
+    if (!all.member<leases>().holds("scheduler", what.token, all.at().stamp))
+      us::refuse("the scheduler has lost its lease");
+    return all.apply_last<jobs>(job_queue::push{"work", "report"}).id;
+  }
+};
+
+struct tick {};
+UNDERSTUDY_MESSAGES_OF(shop_messages, shop, tick)
+
+void say(const auto&... parts) {
+  (std::osyncstream{std::cerr} << ... << parts) << '\n';
+}
+
+void complain(const caf::error& why) {
+  say("failed: ", us::as_failure(why));
+}
+
+/// Stands in for a web tier. It looks up the session in memory, so only an order sends a message.
+caf::behavior visitor(caf::event_based_actor* self, const us::node<shop>& node,
+                      const us::data_reader<shop>& reader) {
+  const auto next = [self](const auto&... outcome) {
+    say(outcome...);
+    self->delayed_send(self, 50ms, tick{});
+  };
+  const auto logged_in = [=](const st::written&) { next("logs in"); };
+  const auto ordered = [=](st::job_id id) {
+    id.value == 0 ? next("orders too fast") : next("orders job ", id.value);
+  };
+  const auto failed = [=](const caf::error& why) { next("failed: ", us::as_failure(why)); };
+  self->send(self, tick{});
+  return {[=, logins = node.member<sessions>().actor()](tick) {
+    if (reader.view().member<sessions>()->find("cookie"))
+      self->request(node.actor(), 30s, shop::order{"cookie"}).then(ordered, failed);
+    else
+      self->request(logins, 30s, session_map::put{.key = "cookie", .value = "ann", .ttl = 30min})
+          .then(logged_in, failed);
+  }};
+}
+
+/// Waits for a job without polling. If this process dies, another worker gets its job.
+void worker(caf::event_based_actor* self, const st::queue_client<>::gateway_type& claims) {
+  const auto run = [=](const st::held_job<>& job) {
+    say("runs job ", job.id().value, ": ", job.payload());
+    job.acknowledge();
+    worker(self, claims);
+  };
+  const st::work_request<> next{.keys = {"work"}, .lease = 3s};
+  self->request(claims, caf::infinite, next).then(run, complain);
+}
+
+/// Runs in one process. The token guards its command, and `is_held` guards its outside effect.
+caf::behavior scheduler(caf::event_based_actor* self, const us::machine_actor<shop>& data,
+                        const st::singleton_lease& lease) {
+  self->send(self, tick{});
+  return {[=](tick) {
+    self->delayed_send(self, 500ms, tick{});
+    const auto announce = [=](st::job_id id) {
+      if (lease.is_held())
+        say("plans job ", id.value, " with token ", lease.token().value);
+    };
+    self->request(data, 30s, shop::plan_report{lease.token()}).then(announce, complain);
+  }};
+}
+
+void start(us::service<shop>& here) {
+  const auto own = here.node();
+  say("serves at ", static_cast<us::contact>(own).address);
+  auto& system = here.system();
+  const auto plan = [&system, data = own.actor()](const st::singleton_lease& lease) {
+    return system.spawn(scheduler, data, lease);
+  };
+  const st::singleton_options<> one{.key = "scheduler", .lease = 3s};
+  here.keep(st::spawn_singleton<leases>(system, own, one, plan).value());
+  here.spawn(worker, st::queue_client{system, own.member<jobs>()}.spawn_actor());
+  here.spawn(visitor, own, own.reader().value());
+}
+
+int main(int argc, char** argv) {
+  return us::run_service<shop>(argc, argv, start);
+}
