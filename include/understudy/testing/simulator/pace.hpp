@@ -18,14 +18,23 @@ struct mailbox_pace {
   interval delay_max{0}; ///< maximum time that a notice waits
 };
 
-/// The timing of one node: its clock, its timers and its mailboxes.
+/// The timing of one node: its clock, its timers, its mailboxes and its capacity.
 struct pace_options {
+  /// The work that a node does in a second; 0: unlimited.
+  struct rates {
+    std::uint64_t link_bytes = 0; ///< on each of its connections, in each direction
+    std::uint64_t disk_bytes = 0;
+    std::uint64_t applies = 0; ///< entries
+    std::uint64_t queries = 0;
+  };
+
   interval clock_offset = std::chrono::hours{1}; ///< the clock's value when the run starts
   std::int64_t clock_permille = 1'000;           ///< the clock's rate; 1,000 is exact
   interval timer_late_max{0};
   double batch = 0; ///< probability that a node waits for more before it settles
   interval batch_max = std::chrono::microseconds{200};
   std::vector<mailbox_pace> mailboxes = {}; ///< by component; those left out are immediate
+  rates per_second = {};
 };
 
 /// Applies the `pace_options` of one node. The clock may change its rate, but never goes back.
@@ -63,6 +72,9 @@ public:
     shown_ = local(now) + ahead;
     since_ = now;
   }
+
+  [[nodiscard]] const pace_options::rates& per_second() const { return options_.per_second; }
+  void set(const pace_options::rates& per_second) { options_.per_second = per_second; }
 
   [[nodiscard]] interval lateness(random_stream& random) const {
     return random.between(interval{0}, options_.timer_late_max);

@@ -59,6 +59,7 @@ public:
   using base::forge;
   using base::net;
   using base::now;
+  using base::overflows;
   using base::release;
   using base::schedule;
   using base::trace;
@@ -188,6 +189,9 @@ public:
   void stall(member_id node, place_of part, interval how_long) {
     base::stall(party_of(node), static_cast<std::size_t>(part), how_long);
   }
+
+  /// Sets the capacity of a node or client, until it restarts.
+  void set_rates(member_id of, const pace_options::rates& to) { party_of(of).pace.set(to); }
 
   /// Fills a node's disk so that its log cannot grow, or frees the space again.
   void fill_disk(member_id node, bool full) { lives_.at(node).disk->be_full(full); }

@@ -11,6 +11,7 @@
 #include <understudy/core/ensemble.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/testing/common/random.hpp>
+#include <understudy/testing/simulator/capacity.hpp>
 #include <understudy/testing/simulator/network.hpp>
 #include <understudy/testing/simulator/pace.hpp>
 #include <understudy/testing/simulator/timeline.hpp>
@@ -62,6 +63,7 @@ public:
     bool batch_open = false;
     std::vector<instant> mailboxes = {}; ///< time until which each component is busy
     std::vector<std::function<void()>> backlog = {};
+    std::unordered_map<member_id, detail::narrow_link> links = {};
   };
 
   /// `events_kept` is the number of recent events that the trace can show.
@@ -76,6 +78,9 @@ public:
   [[nodiscard]] network& net() { return network_; }
   [[nodiscard]] const class trace& trace() const { return trace_; }
   [[nodiscard]] const std::vector<std::unique_ptr<party>>& parties() const { return parties_; }
+
+  /// Returns the number of messages that full send queues have dropped.
+  [[nodiscard]] std::uint64_t overflows() const { return overflows_; }
 
   /// Adds a host and wakes it for the first time. It may take over the id of an ended process.
   template <class Host> party& add(member_id id, std::string name, Host what, class pace speed) {
@@ -301,10 +306,24 @@ private:
     if (const auto known = addresses_.find(what.to); known != addresses_.end())
       what.to = known->second;
     const auto* meant = find(what.to);
-    network_.post({from, what.to, std::move(what.what)}, now(),
+    const auto leaves_at = departure(find(from), meant, what.what);
+    if (!leaves_at) {
+      ++overflows_;
+      return;
+    }
+    network_.post({from, what.to, std::move(what.what)}, *leaves_at,
                   [&](instant when, in_flight letter) {
                     timeline_.add(when, arrival{std::move(letter), meant});
                   });
+  }
+
+  /// Queues a message on its link, which has the lower rate of the two parties.
+  std::optional<instant> departure(party* from, const party* to, const peer_message& what) {
+    if (!from || !to)
+      return now();
+    const auto [low, high]
+        = std::minmax(from->pace.per_second().link_bytes, to->pace.per_second().link_bytes);
+    return high == 0 ? now() : from->links[to->id].send(what, low > 0 ? low : high, now());
   }
 
   void arm(party& p) {
@@ -323,9 +342,10 @@ private:
   bool postpone(party& p, std::size_t component, sibling_message& what) {
     auto& busy_until = p.mailboxes[component];
     const auto delay = p.pace.mailbox(component, random_);
-    if (busy_until < now() && delay == interval{0})
+    const auto work = detail::work_of(what, p.pace.per_second());
+    if (busy_until < now() && delay + work == interval{0})
       return false;
-    busy_until = std::max(busy_until, now() + delay);
+    busy_until = std::max(busy_until, now() + delay) + work;
     static_cast<Self&>(*this).postponed(p, component, what);
     timeline_.add(busy_until, late_notice{&p, component, std::move(what)});
     return true;
@@ -403,6 +423,7 @@ private:
   std::unordered_map<member_id, member_id> addresses_; ///< the party at each address
   std::vector<letter> sent_;
   std::vector<std::function<void()>> after_step_;
+  std::uint64_t overflows_ = 0;
 };
 
 } // namespace understudy::testing
