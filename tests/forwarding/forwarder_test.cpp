@@ -83,13 +83,13 @@ TEST_CASE("all that came before a settle is one proposal") {
   fixture s;
   s.leads();
   requests batch;
-  for (std::uint64_t i = 1; i <= 100; ++i)
+  for (std::uint64_t i = 1; i <= detail::flow_window::first_limit.items; ++i)
     batch.batch.push_back({{i}, portable(9, i), 1s});
   s.it.on(outsider, batch, s.now, s.out);
   local_call local{{7}, open_session{}, s.now + 1s};
   s.it.on(local, s.now, s.out);
   s.it.settle(s.now, s.out);
-  CHECK(s.proposal().what.size() == 101);
+  CHECK(s.proposal().what.size() == detail::flow_window::first_limit.items + 1);
 }
 
 TEST_CASE("S7: a node that does not lead sends the leader one message, and hands the answers on") {

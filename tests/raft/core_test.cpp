@@ -46,7 +46,7 @@ std::string walk_of(std::uint64_t seed, int steps, coverage& all) {
 TEST_CASE("under network and disk faults, committed entries stay and all nodes converge") {
   const char* wish = std::getenv("UNDERSTUDY_SEED");
   const auto first = wish ? std::strtoull(wish, nullptr, 10) : 1;
-  const auto walks = wish ? 1 : std::max<std::uint64_t>(60, test_support::walks(240));
+  const auto walks = wish ? 1 : std::max<std::uint64_t>(120, test_support::walks(240));
   coverage all;
   for (auto seed = first; seed < first + walks; ++seed) {
     CAPTURE(seed);

@@ -93,8 +93,11 @@ TEST_CASE(
   group g{made_of({1, 2, 3}, {1, 2, 3}), one_by_one};
   g.elect(1);
   g.pass_time(100ms);
-  g.hold<append_entries>(1, 2);
   constexpr int window = 200;
+  for (int i = 0; i < 4 * window; ++i) // opens the window
+    g.propose(1, "x");
+  g.exchange();
+  g.hold<append_entries>(1, 2);
   for (int i = 0; i < window; ++i)
     g.propose(1, "x");
   g.exchange();
@@ -474,9 +477,9 @@ TEST_CASE("duplicated replies do not duplicate a snapshot in transit") {
       echoes.push_back(m);
     return false;
   });
-  g.now += 50ms;
-  g.wake(1);
   for (int round = 0; round < 100 && g[3].state().counts.installs == 0; ++round) {
+    g.now += 10ms; // the first chunk was lost in the partition
+    g.wake(1);
     g.exchange();
     for (const auto& m : std::exchange(echoes, {}))
       g.pass(m);

@@ -179,7 +179,7 @@ private:
     if (waiting_.size() > 0 || lacks_reserved_space())
       for (auto& one : std::exchange(arrived_, {})) {
         const auto* written = std::get_if<command>(&one.body);
-        if (written && !written->session)
+        if (written && !written->session && one.slot.lane() == detail::call_lane::plain)
           wait_in_line(std::move(one));
         else
           arrived_.push_back(std::move(one));
@@ -201,8 +201,9 @@ private:
     const auto keep = [this](outside_call& one) {
       one.slot.in_flight();
       const bool urgent = one.slot.is_urgent();
+      const auto lane = one.slot.lane();
       return local_call{callers_.add(std::move(one.slot)), std::move(one.body), one.deadline,
-                        urgent};
+                        urgent, lane};
     };
     if (!closed_)
       this->template use_in_batch<Component>([&](Component& component, instant now, outbox& out) {

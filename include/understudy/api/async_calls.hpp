@@ -55,8 +55,10 @@ public:
     using value = typename detail::item_of<Commands>::reply;
     using results = std::vector<expected<value>>;
     return defer<results>([requests = detail::routed(route_, detail::command_requests<M>(what)),
-                           deadline](const node_body& body, auto then) mutable {
+                           lane = lane_, deadline](const node_body& body, auto then) mutable {
       auto calls = detail::calls_for<value>(body, std::move(requests), std::move(then));
+      for (auto& one : calls)
+        one.slot.use_lane(lane);
       body.call(calls, deadline);
     });
   }
@@ -94,6 +96,14 @@ public:
         [count](const node_body& body, auto then) { body.reserve(count, std::move(then)); });
   }
 
+  /// Returns calls for commands that renew a lease or a time to live. They do not wait behind a
+  /// burst, so they can overtake the other commands of this node or client.
+  [[nodiscard]] async_calls for_leases() const {
+    auto made = *this;
+    made.lane_ = detail::call_lane::leases;
+    return made;
+  }
+
 protected:
   /// Returns the call that `begin(body, result_taker<Result>)` begins.
   template <class Result, class Begin> [[nodiscard]] auto ask(Begin begin) const {
@@ -108,12 +118,12 @@ protected:
   [[nodiscard]] auto call(expected<request_body> what, bool changes_data, interval deadline) const {
     if (route_)
       detail::address_to(*route_, what);
-    return defer<expected<Result>>(
-        [what = std::move(what), changes_data, deadline](const node_body& body, auto then) mutable {
-          body.call(std::move(what), deadline,
-                    detail::slot_for<Reply, Result>(changes_data, std::move(then)),
-                    detail::checked::yes);
-        });
+    return defer<expected<Result>>([what = std::move(what), changes_data, lane = lane_,
+                                    deadline](const node_body& body, auto then) mutable {
+      auto slot = detail::slot_for<Reply, Result>(changes_data, std::move(then));
+      slot.use_lane(lane);
+      body.call(std::move(what), deadline, std::move(slot), detail::checked::yes);
+    });
   }
 
 private:
@@ -127,6 +137,7 @@ private:
   std::shared_ptr<const node_body> body_;
   std::shared_ptr<const executor> on_;
   detail::member_route route_;
+  detail::call_lane lane_ = {};
 };
 
 } // namespace understudy

@@ -66,6 +66,9 @@ public:
   void mark_urgent() { is_urgent_ = true; }
   [[nodiscard]] bool is_urgent() const { return is_urgent_; }
 
+  void use_lane(detail::call_lane lane) { lane_ = lane; }
+  [[nodiscard]] detail::call_lane lane() const { return lane_; }
+
 protected:
   void mark_future() { has_future_ = true; }
 
@@ -109,6 +112,7 @@ private:
     in_flight_ = other.in_flight_;
     has_future_ = other.has_future_;
     is_urgent_ = other.is_urgent_;
+    lane_ = other.lane_;
   }
 
   void abandon() {
@@ -124,6 +128,7 @@ private:
   bool in_flight_ = false;
   bool has_future_ = false;
   bool is_urgent_ = false;
+  detail::call_lane lane_ = {};
 };
 
 namespace detail {

@@ -49,10 +49,11 @@ struct opened_network {
   /// The actor with the connections, or null if the network needs none. It receives
   /// `connect_receivers`, and runs as long as the node.
   any_actor exchange = nullptr;
-  std::uint32_t protocol_version = 1;    ///< the newest supported version
-  actor_runner* loop = nullptr;          ///< the event loop that serves its sockets, if any
-  interval poll_limit{0};                ///< see core/tools/polling_rule.hpp
-  std::size_t body_bytes_max = SIZE_MAX; ///< maximum size of a message
+  std::uint32_t protocol_version = 1;     ///< the newest supported version
+  actor_runner* loop = nullptr;           ///< the event loop that serves its sockets, if any
+  interval poll_limit{0};                 ///< see core/tools/polling_rule.hpp
+  std::size_t body_bytes_max = SIZE_MAX;  ///< maximum size of a message
+  std::size_t queue_bytes_max = 16 << 20; ///< size from which a connection drops messages
 };
 
 /// Opens a network. Returns an error if it cannot listen at its address, and `not_trusted` if a

@@ -78,6 +78,7 @@ private:
     ending ends = nullptr; ///< closes after the order has set its results
     std::shared_ptr<lease_order> order = nullptr;
     std::optional<std::stop_callback<std::function<void()>>> on_stop = {};
+    std::optional<lease_call::kind> last_call = {};
   };
 
   [[nodiscard]] static failure cancelled() { return {errc::stopped, "the wait was cancelled"}; }
@@ -155,8 +156,14 @@ private:
       alarm_.set(*agenda_, *this, pool_.wake_time());
   }
 
+  /// A request and a release keep their place among the application's commands. Their repetitions
+  /// pass a burst, as each renewal does.
   void send(holder_id who, const lease_call& call) override {
-    orders_.at(who).order->send(call, link_to(who));
+    auto& own = orders_.at(who);
+    renews_ = std::exchange(own.last_call, call.what) == call.what
+              || call.what == lease_call::kind::renew;
+    own.order->send(call, link_to(who));
+    renews_ = false;
   }
 
   /// The changes are decoded in a thread of the library, as those for a future are.
@@ -192,6 +199,7 @@ private:
   contender_pool pool_{*this, waiter_calls_max};
   std::map<holder_id, open_order> orders_;
   lease_alarm alarm_;
+  bool renews_ = false; ///< the call that an order is sending may pass a burst
   std::shared_ptr<lease_handler> while_busy_; ///< this handler, while it has orders
 };
 
@@ -216,6 +224,8 @@ UNDERSTUDY_SEAM void lease_link::send(expected<request_body>&& what, interval de
   const auto at = handler.lock();
   if (at->source_.route)
     understudy::detail::address_to(*at->source_.route, what);
+  if (at->renews_)
+    slot.use_lane(understudy::detail::call_lane::leases);
   if (what && at->orders_.at(who).ends)
     at->source_.body->call_for_ending(std::move(*what), deadline, std::move(slot));
   else

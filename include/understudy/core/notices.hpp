@@ -181,6 +181,7 @@ struct peer_progress {
   bool unfit = false;      ///< its state machine has stopped
   bool loading = false;    ///< it is still loading its data
   bool busy = false;       ///< it loads or writes a snapshot, and must not receive the leadership
+  std::uint64_t snapshot_bytes = 0; ///< that the leader has sent of its newest transfer
 };
 
 /// The state of a node during a common founding, before a leader has written to its log.
@@ -229,6 +230,7 @@ struct core_view {
   instant fresh_before = {}; ///< leading: the `fresh_at` from before this leadership
   /// The last committed roster that lists this node shows a lasting pin; none: the log has none.
   std::optional<bool> has_lasting_pin = {};
+  bool replica_pauses = false; ///< the state machine loads or writes a snapshot
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -419,6 +421,7 @@ struct ask_replica {
   instant until = {};
   bool is_local = false; ///< the caller is in this process, so the reply need not fit into a frame
   interval quiet_for{0}; ///< maximum time to hold back a reply that `lacks_news`
+  instant expires = instant::max(); ///< the caller stops waiting, so the query need not run
 };
 
 /// The reply to `ask_replica`, with the index that the replica had applied.
@@ -484,6 +487,7 @@ struct local_call {
   request_body body = {}; ///< a command with no session is given the node's own
   instant deadline = {};
   bool urgent = false; ///< other nodes wait for the command, so its commit skips `commit_delay`
+  detail::call_lane lane = {};
 };
 
 /// The outcome of a local call.

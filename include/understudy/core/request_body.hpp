@@ -30,6 +30,10 @@ namespace detail {
 /// As `at_least` of a linearizable query, it makes the leader run the query. Nodes before protocol
 /// version 9 ignore that field, and always do so.
 inline constexpr log_index only_at_leader{UINT64_MAX};
+/// The line in which a command of this process waits during a burst. Each lane keeps its order,
+/// and has its own share of the capacity.
+enum class call_lane : std::uint8_t { plain, hosts, leases };
+
 } // namespace detail
 
 /// A read-only request to the state machine.

@@ -6,6 +6,7 @@
 #include <understudy/core/log/payload_pool.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/flow_window.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -25,6 +26,7 @@ enum class call_phase : std::uint8_t {
   reading = 4,  ///< waiting for this leader to confirm its leadership
   asking = 5,   ///< a query that was passed to this node's replica
   parked = 6,   ///< an own command, kept until all own commands can be sent again in their order
+  waiting = 7,  ///< a command that waits for its number, or for space among those in flight
 };
 
 /// An open request.
@@ -54,6 +56,11 @@ struct call {
   std::shared_ptr<const failure> refusal = nullptr;
   bool reads_here = false; ///< the newest attempt of a linearizable query is for this node's copy
   bool urgent = false;     ///< as in `local_call`
+  detail::call_lane lane = {};
+  bool may_queue = false; ///< the attempt lasts while the peer serves other commands
+  instant taken_at = {};
+  detail::flow_window::share flight = {}; ///< of a command that has left its line
+  log_index read_index = {};              ///< of a query that this node may ask its replica again
 };
 
 /// A closed call whose result is still to be delivered.

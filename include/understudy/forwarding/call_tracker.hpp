@@ -8,6 +8,9 @@
 /// deadline. It reports "not applied" only if that is certain (C4). Its owner chooses the node to
 /// which a call is sent.
 ///
+/// A command first waits in a line, until `command_flow` has space for it. An own command gets its
+/// number only then, so a refusal in the line leaves no gap.
+///
 /// The leader takes own commands only in their order (raft/command_order.hpp). So one failed
 /// attempt stops all of them. Once none is in flight, they start again with the oldest.
 ///
@@ -16,14 +19,15 @@
 
 #include <understudy/forwarding/call_table.hpp>
 #include <understudy/forwarding/call_window.hpp>
+#include <understudy/forwarding/command_flow.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/forwarding/options.hpp>
 #include <understudy/forwarding/reply_progress.hpp>
 #include <understudy/forwarding/retry_rule.hpp>
+#include <understudy/forwarding/waiting_line.hpp>
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -36,7 +40,8 @@ namespace understudy {
 class call_tracker {
 public:
   call_tracker(const call_options& options, interval first_attempt, std::uint64_t random)
-      : options_{options}, first_attempt_{first_attempt}, calls_{random} {}
+      : options_{options}, first_attempt_{first_attempt}, calls_{random},
+        flow_{first_attempt, options.queue_bytes_max - options.queue_bytes_max / 4} {}
 
   // -- new calls ---------------------------------------------------------------------------------
 
@@ -45,16 +50,34 @@ public:
   void take(call&& c) {
     if (weight_of(c.body) > detail::message_space(options_))
       return refuse_size(c, "body_bytes_max", options_.body_bytes_max);
-    if (const auto id = admit(std::move(c)))
-      hold(id);
+    const auto id = admit(std::move(c));
+    if (!id)
+      return;
+    auto& added = *find(id);
+    if (!std::holds_alternative<command>(added.body))
+      return queue(id);
+    if (!added.own && line_.size() == 0 && flow_.has_space())
+      return launch(id, added);
+    added.phase = call_phase::waiting;
+    line_.push_back(id, added);
+    if (added.origin) // the refusal must arrive before the sender gives up
+      calls_.schedule(added, added.deadline - (added.deadline - added.taken_at) / 4);
+  }
+
+  /// Returns true if `admit` would add `c`. A burst of this process must not shut others out. So
+  /// peers may exceed `bytes_max` by half, and hosts and leases `calls_max` too.
+  [[nodiscard]] bool has_space_for(const call& c) const {
+    const bool is_vital = c.lane != detail::call_lane::plain;
+    const auto reserve = c.origin || is_vital ? options_.bytes_max / 2 : 0;
+    return calls_.size() - gaps_open_ < options_.calls_max + (is_vital ? options_.calls_max / 2 : 0)
+           && calls_.bytes() - std::min(reserve, calls_.bytes()) + weight_of(c.body)
+                  <= options_.bytes_max;
   }
 
   /// Adds a call whose next phase the owner sets. Returns none if there was no space for it.
   [[nodiscard]] ticket admit(call&& c) {
     c.weight_bytes = weight_of(c.body);
-    const bool room = calls_.size() - gaps_open_ < options_.calls_max
-                      && calls_.bytes() + c.weight_bytes <= options_.bytes_max;
-    if (!room && !c.internal) {
+    if (!has_space_for(c) && !c.internal) {
       if (c.weight_bytes > options_.bytes_max)
         refuse_size(c, "bytes_max", options_.bytes_max);
       else
@@ -92,7 +115,8 @@ public:
   [[nodiscard]] call_counters& counters() { return counters_; }
   [[nodiscard]] call_window& window() { return window_; }
   [[nodiscard]] const call_window& window() const { return window_; }
-  [[nodiscard]] bool waits_for_session() const { return !waiting_.empty(); }
+  [[nodiscard]] bool waits_for_session() const { return line_.has_own(); }
+  [[nodiscard]] detail::command_flow& flow() { return flow_; }
   [[nodiscard]] bool anything_held() const { return !held_.empty(); }
 
   /// Returns true if the open calls use three quarters of `calls_max` or of `bytes_max`.
@@ -140,7 +164,7 @@ public:
 
   /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
-    if (!window_.open() && !asks_for_session() && !waiting_.empty())
+    if (!window_.open() && !asks_for_session() && line_.has_own())
       take_internal(open_session{}, now);
   }
 
@@ -158,23 +182,34 @@ public:
     return std::nullopt;
   }
 
-  /// Numbers as many waiting commands as the session and `limit` allow, and queues them to be sent.
-  void number_waiting(std::uint32_t limit) {
-    while (!regroups_ && !waiting_.empty() && window_.open() && !window_.full(limit)) {
-      const auto id = waiting_.front();
-      waiting_.pop_front();
-      if (auto* c = calls_.find(id)) {
-        window_.number(std::get<command>(c->body));
-        held_.push_back(id);
-      }
-    }
+  /// Queues as many waiting commands to be sent as there is space for. Numbers the own commands, of
+  /// which the session may have `limit` open.
+  void number_waiting(std::uint32_t limit, instant now = {}) {
+    if (flow_.has_missed(now))
+      refuse_late_retries(now);
+    flow_.begin_pass(now);
+    const bool have_waited = is_full_ && (flow_.advances(now) || flow_.has_missed(now));
+    line_.serve(
+        flow_, [&] { return !regroups_ && window_.open() && !window_.full(limit); },
+        [&](ticket id) {
+          auto* c = find(id);
+          if (c && have_waited && c->taken_at < now && flow_.is_too_late(*c, now))
+            crowd_out(id);
+          else if (c)
+            launch(id, *c);
+          return find(id) != nullptr;
+        });
+    flow_.end_pass(now);
+    is_full_ = line_.is_jammed() || (line_.has_own() && window_.full(limit));
+    counters_.waiting = line_.size();
+    counters_.flight_bytes = flow_.window().used().bytes;
+    counters_.flight_time = flow_.window().latency();
   }
 
   /// Fails all commands that wait for a session or a number.
   void fail_waiting(const failure& why) {
-    for (const auto id : std::exchange(waiting_, {}))
-      if (calls_.find(id))
-        close(id, tl::unexpected{why});
+    for (const auto id : line_.extract([this](ticket one) { return find(one) && find(one)->own; }))
+      close(id, tl::unexpected{why});
   }
 
   /// Calls `send(ticket, call&)` for each held call, oldest first. A call stays held unless `send`
@@ -214,23 +249,33 @@ public:
     retries_ += c.at ? 1 : 0;
     if (c.at != at)
       c.attempts = 0;
-    const auto time_left = std::min(
-        {c.deadline - now, limit, first_attempt_ * (1 << std::min<std::uint32_t>(c.attempts, 3))});
+    const auto time_left = std::min({c.deadline - now, limit, attempt_time(c, now)});
     ++c.attempts;
     c.at = at;
     c.sent_at = now;
     c.phase = call_phase::sent;
     calls_.schedule(c, std::min(c.deadline, now + time_left + options_.answer_grace));
-    return {fresh, next_body(c), time_left, follows(c)};
+    c.may_queue = c.flight.bytes > 0 && flow_.is_loaded();
+    return {fresh, next_body(c),
+            c.may_queue ? std::min(c.deadline - now, std::max(time_left, flow_.attempt_max()))
+                        : time_left,
+            follows(c)};
   }
 
   /// Takes the result of an attempt, and closes the call or prepares the next attempt.
   void end_attempt(ticket id, expected<reply>&& result, interval retry_after, instant now) {
     auto* c = calls_.find(id);
     if (!c)
-      return;
+      return flow_.end_expired(id, result.has_value());
+    const bool is_burst = !result && detail::was_crowded_out(result.error().code, retry_after);
+    if (was_served(result) || is_burst || result.error().code == errc::timed_out)
+      progress_.measure(*c, now);
     if (result)
       progress_.came(*c, now);
+    if (is_burst || (c->flight.bytes > 0 && was_served(result)))
+      flow_.note_advance(now);
+    if (is_burst)
+      flow_.note_miss(now);
     if (result || c->last_hop)
       return close(id, std::move(result), retry_after);
     const auto code = result.error().code;
@@ -240,7 +285,9 @@ public:
     if (c->own && code == errc::session_unknown)
       lose_session(command_of(id).session);
     if (step != next_step::answer && step != next_step::give_up)
-      note_retry(*c, result.error(), now);
+      note_retry(*c, is_burst ? detail::crowded_out() : result.error(), now);
+    if (is_burst && c->origin && !c->doubtful) // the owner of the session keeps the order
+      return crowd_out(id);
     switch (step) {
     case next_step::answer:
       if (c->refusal && code == errc::not_applied)
@@ -269,11 +316,17 @@ public:
     }
   }
 
+  /// Takes the reply to an abandoned attempt. The next attempt may wait behind more of those.
+  void note_late(const answer& what, instant now) {
+    if (what.result && what.result->copies > 0) // only a write has copies
+      flow_.note_advance(now);
+  }
+
   /// Ends an attempt that will get no reply. The call may have been applied, and is tried again.
   void lose_attempt(ticket id, errc why = errc::no_leader) {
     auto* c = calls_.find(id);
     if (!c)
-      return;
+      return flow_.end_expired(id, false);
     c->doubtful = in_doubt(*c);
     if (c->last_hop)
       return close(id, c->doubtful ? fail(errc::outcome_unknown, "the leader lost its leadership")
@@ -295,12 +348,11 @@ public:
       calls_.find(id)->at = now;
   }
 
-  /// Takes a reply that leaves the rest of the attempt to this node. The call is retried after
-  /// `limit`, or after half of its remaining time.
-  void continue_here(call& c, interval limit, instant now) {
+  /// Takes a reply that leaves the rest of the attempt to this node's replica.
+  void continue_here(call& c, instant now) {
     progress_.came(c, now);
     c.phase = call_phase::asking;
-    calls_.schedule(c, now + std::min(limit, (c.deadline - now) / 2));
+    calls_.schedule(c, c.deadline);
   }
 
   /// Retries a paused call immediately.
@@ -317,9 +369,12 @@ public:
 
   /// Fails the held calls that must not be forwarded again, after this node has lost leadership.
   void refuse_last_hops(member_id leader) {
-    for (const auto id :
-         calls_.select([](const call& c) { return c.last_hop && c.phase == call_phase::held; }))
+    const auto is_unsent = [](const call& c) {
+      return c.last_hop && (c.phase == call_phase::held || c.phase == call_phase::waiting);
+    };
+    for (const auto id : calls_.select(is_unsent))
       close(id, fail(errc::not_leader, {}, leader));
+    forget_closed();
   }
 
   // -- time --------------------------------------------------------------------------------------
@@ -336,7 +391,7 @@ public:
       if (!c)
         continue;
       if (c->phase == call_phase::sent) {
-        const auto until = std::min(c->deadline, progress_.expected_until(*c, first_attempt_));
+        const auto until = std::min(c->deadline, expected_until(*c));
         if (now < until) {
           calls_.schedule(*c, until);
           continue;
@@ -344,7 +399,13 @@ public:
         silent(*c);
         own_is_lost = own_is_lost || (c->own && now < c->deadline);
       }
-      if (now >= c->deadline)
+      if (is_full_ && now >= c->deadline && in_doubt(*c)) // else all its successors may do so too
+        flow_.note_miss(now);
+      if (c->phase == call_phase::proposed)
+        flow_.outlive(id, *c);
+      if (c->phase == call_phase::waiting && (c->origin || (is_full_ && flow_.advances(now))))
+        crowd_out(id);
+      else if (now >= c->deadline)
         close(id, tl::unexpected{why_expired(*c, now)});
       else if (c->phase == call_phase::sent)
         lose_attempt(id, errc::timed_out);
@@ -363,7 +424,7 @@ public:
 
   /// Returns the time for the next `look_at_due`, or none without open calls.
   [[nodiscard]] std::optional<instant> next_due(instant now) const {
-    const auto due = calls_.next_due();
+    const auto due = line_.is_jammed() && flow_.has_space() ? now : calls_.next_due();
     return due ? std::optional{std::max(*due, now + look_pause)} : std::nullopt;
   }
 
@@ -371,7 +432,8 @@ public:
 
   /// Closes a call, and queues the result for its caller.
   void close(ticket id, expected<reply>&& result, interval retry_after = interval{0}) {
-    const auto c = calls_.remove(id);
+    auto c = calls_.remove(id);
+    flow_.end(c, was_served(result));
     if (c.own) {
       --own_open_;
       const auto& written = std::get<command>(c.body);
@@ -415,6 +477,52 @@ private:
 
   /// Time after `retry_after` for which a refusal explains why commands expire.
   static constexpr interval obstacle_time = std::chrono::seconds{1};
+
+  /// Time that an attempt allows for each byte, even before any reply has been slow.
+  static constexpr interval byte_time = std::chrono::microseconds{1};
+
+  [[nodiscard]] static bool was_served(const expected<reply>& result) {
+    return result || result.error().code == errc::rejected;
+  }
+
+  /// Returns the time of the next attempt, which follows the measured replies.
+  [[nodiscard]] interval attempt_time(const call& c, instant now) const {
+    const auto doublings = c.attempts + (line_.is_jammed() ? 1 : 0);
+    return std::max({first_attempt_ * (1 << std::min<std::uint32_t>(doublings, 3)),
+                     std::min(4 * progress_.slowest(now), flow_.attempt_max()),
+                     byte_time * static_cast<std::int64_t>(c.weight_bytes)});
+  }
+
+  /// Returns the time until which other replies show that a late reply is still on its way.
+  [[nodiscard]] instant expected_until(const call& c) const {
+    return std::max(progress_.expected_until(c, first_attempt_),
+                    flow_.queued_until(c) + options_.answer_grace);
+  }
+
+  void launch(ticket id, call& c) {
+    if (c.own)
+      window_.number(std::get<command>(c.body));
+    flow_.begin(c);
+    calls_.schedule(c, c.deadline);
+    c.phase = call_phase::held;
+    held_.push_back(id);
+  }
+
+  /// Refuses a command for which a burst leaves no time. A peer may have more time, and a host
+  /// would take `overloaded` for the refusal of a gate.
+  void crowd_out(ticket id) {
+    const bool repeats = find(id)->origin || find(id)->lane == detail::call_lane::hosts;
+    close(id, tl::unexpected{detail::crowded_out(repeats ? errc::busy : errc::overloaded)},
+          options_.retry_after);
+  }
+
+  /// Refuses the commands whose next attempt would be too short for the line of the peer.
+  void refuse_late_retries(instant now) {
+    for (const auto id : held_)
+      if (const auto* c = find(id);
+          c && c->at && c->flight.bytes > 0 && !in_doubt(*c) && flow_.is_too_late(*c, now))
+        crowd_out(id);
+  }
 
   void refuse_size(const call& c, const char* limit, std::size_t value) {
     refuse(c, errc::too_large,
@@ -477,8 +585,6 @@ private:
     if (has_number(c)) {
       stop_own();
       c.phase = call_phase::parked;
-    } else if (c.own) {
-      waiting_.push_back(id);
     } else {
       queue(id);
     }
@@ -536,8 +642,10 @@ private:
       return close(id, fail(errc::not_applied, "its session has ended after a later command"));
     written.session = {};
     written.number = {};
-    find(id)->phase = call_phase::held;
-    waiting_.push_front(id);
+    auto& c = *find(id);
+    flow_.end(c, false);
+    c.phase = call_phase::waiting;
+    line_.push_front(id, c);
   }
 
   void end_internal(const call& c, const expected<reply>& result) {
@@ -579,7 +687,7 @@ private:
   void forget_closed() {
     const auto closed = [&](ticket id) { return !calls_.find(id); };
     std::erase_if(held_, closed);
-    std::erase_if(waiting_, closed);
+    line_.extract(closed);
   }
 
   call_options options_;
@@ -587,9 +695,11 @@ private:
   reply_progress progress_;
   call_table calls_;
   call_window window_;
+  detail::command_flow flow_;
+  detail::waiting_line line_;
   std::vector<ticket> held_;    ///< to be sent
   std::vector<ticket> sending_; ///< used only in `each_held`, which reuses its capacity
-  std::deque<ticket> waiting_;  ///< commands that need a number
+  bool is_full_ = false;        ///< the line waits for the commands in flight
   bool regroups_ = false;       ///< own commands wait for `regroup`
   /// The newest closed own command that may have been applied.
   std::pair<session_id, request_number> last_effect_ = {};

@@ -62,7 +62,7 @@ public:
   }
 
   void on(local_call& m, instant now, outbox&) {
-    call c{.caller = m.id, .body = std::move(m.body)};
+    call c{.caller = m.id, .body = std::move(m.body), .lane = m.lane, .taken_at = now};
     if (closing_)
       return calls_.refuse(c, errc::stopped, "the client is closed");
     c.deadline = m.deadline == instant{} ? now + options_.calls.deadline_default
@@ -77,11 +77,14 @@ public:
     silence_.heard(from);
     for (auto& a : m.batch) {
       auto* c = calls_.find(a.id);
-      if (!c || c->phase != call_phase::sent || c->at != from)
-        continue; // a reply to an abandoned attempt
+      if (!c || c->phase != call_phase::sent || c->at != from) {
+        calls_.note_late(a, now);
+        continue;
+      }
       if (a.result)
         take_success(*c, a.result->index, out);
-      if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere)
+      if (a.result || meaning_of(a.result.error().code) != attempt_meaning::elsewhere
+          || detail::was_crowded_out(a.result.error().code, a.retry_after))
         failures_ = 0;
       else if (a.result.error().code == errc::timed_out && waits_for_entry(*c))
         take_miss(*c, now);
@@ -156,7 +159,7 @@ public:
     calls_.look_at_due(now, [&](call& c) { take_silence(c, now); });
     calls_.regroup(now);
     calls_.want_session(now);
-    calls_.number_waiting(options_.window);
+    calls_.number_waiting(options_.window, now);
     if (closing_)
       close_session_when_done(now);
     send_held(now, out);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/error_counts.hpp>
+#include <understudy/core/time.hpp>
 
 #include <cstdint>
 
@@ -14,6 +15,10 @@ struct call_counters {
   error_counts retried = {};         ///< failed attempts after which the call stayed open
   std::uint64_t reads_local = 0;     ///< linearizable queries that ran here while another node led
   std::uint64_t reads_forwarded = 0; ///< linearizable queries that the leader ran for this node
+  std::uint64_t copies = 0;          ///< repeated commands that this leader has kept out of its log
+  std::uint64_t waiting = 0;         ///< commands that wait for their first attempt now
+  std::uint64_t flight_bytes = 0;    ///< of the commands that have left the line, and are open
+  interval flight_time{0};           ///< that commands have lately taken after the line
 };
 
 /// The outcomes of reconciled calls.

@@ -24,6 +24,7 @@
 #include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/call_tracker.hpp>
+#include <understudy/forwarding/command_copies.hpp>
 #include <understudy/forwarding/draining.hpp>
 #include <understudy/forwarding/duplicate_filter.hpp>
 #include <understudy/forwarding/fresh_data.hpp>
@@ -35,6 +36,7 @@
 #include <understudy/forwarding/reconciling.hpp>
 #include <understudy/forwarding/serving.hpp>
 #include <understudy/forwarding/session_owner.hpp>
+#include <understudy/forwarding/successor_brake.hpp>
 #include <understudy/wire/watch.hpp>
 
 #include <algorithm>
@@ -66,7 +68,7 @@ public:
   // -- callers -----------------------------------------------------------------------------------
 
   void on(local_call& m, instant now, outbox& out) {
-    call c{.caller = m.id, .body = std::move(m.body), .urgent = m.urgent};
+    call c{.caller = m.id, .body = std::move(m.body), .urgent = m.urgent, .lane = m.lane};
     const auto* written = std::get_if<command>(&c.body);
     c.own = written && !written->session;
     c.offline = written && options_.accept_offline && !finder_.known();
@@ -74,7 +76,8 @@ public:
       c.deadline = now + (c.offline ? options_.offline_patience : options_.calls.deadline_default);
     else
       c.deadline = std::min(m.deadline, now + options_.calls.deadline_max);
-    c.crowded = c.own && calls_.own_open() >= rules_.session_window;
+    c.crowded
+        = c.own && c.lane == detail::call_lane::plain && calls_.own_open() >= rules_.session_window;
     if (c.crowded && (!options_.wait_for_window || calls_.is_nearly_full()))
       return calls_.refuse(c, errc::overloaded,
                            "this node has as many open commands as session_window allows");
@@ -106,12 +109,14 @@ public:
           take_index(id, *c, a, now, out);
       if (const auto* c = attempt_at(from, a.id); c && readers.empty())
         end_attempt(a.id, *c, std::move(a), now);
+      else
+        calls_.note_late(a, now);
     }
   }
 
   // -- raft core ---------------------------------------------------------------------------------
 
-  void on(core_view& v, instant, outbox& out) {
+  void on(core_view& v, instant now, outbox& out) {
     const bool new_term = v.term != view().term;
     const bool was_leading = view().leads;
     const bool new_leader = finder_.update(v);
@@ -126,8 +131,12 @@ public:
       calls_.lose_attempts_at([](member_id) { return true; });
     else if (new_leader && v.leader)
       calls_.lose_attempts_at([&](member_id at) { return at != v.leader; });
-    if (new_leader && v.leader)
+    if (new_leader && v.leader) {
       calls_.resume_all();
+      calls_.flow().restart(v.leads);
+    }
+    calls_.flow().slow_down(brake_.is_on(v, now));
+    copies_.forget_replies(now);
     members_.update(v.committed);
     follow_roster(v.committed);
     for (const auto id : fresh_.release())
@@ -137,6 +146,8 @@ public:
 
   void on(proposed& m, instant now, outbox&) {
     serving_.on(m, [&](ticket id, const failure& why) {
+      for (const auto copy : copies_.take_refused(id))
+        calls_.end_attempt(copy, tl::unexpected{why}, interval{0}, now);
       calls_.end_attempt(id, tl::unexpected{why}, interval{0}, now);
     });
   }
@@ -160,21 +171,26 @@ public:
 
   void on(applied_outcomes& m, instant now, outbox&) {
     const auto done = [&](ticket id, outcome& o) {
-      calls_.end_attempt(id, std::move(o.result).map([&](bytes body) {
+      auto result = std::move(o.result).map([&](bytes body) {
         const auto index = o.applied_by == log_index{} ? o.index : o.applied_by;
         return reply{.body = std::move(body), .index = index, .copies = m.copies};
-      }),
-                         interval{0}, now);
+      });
+      if (result && (!calls_.find(id) || calls_.counters().waiting > 0))
+        copies_.keep_reply(id, *result, now);
+      for (const auto copy : copies_.take_oldest(id))
+        calls_.end_attempt(copy, expected<reply>{result}, interval{0}, now);
+      calls_.end_attempt(id, std::move(result), interval{0}, now);
     };
-    serving_.on(m, done, [&](ticket id) { calls_.lose_attempt(id); });
+    serving_.on(m, done, [this](ticket id) { lose_entry(id); });
   }
 
-  void on(replica_answer& m, instant now, outbox&) {
+  void on(replica_answer& m, instant now, outbox& out) {
+    reads_.note_reply(now);
     auto* c = calls_.find(m.id);
     if (!c || c->phase != call_phase::asking)
       return;
     if (c->reads_here)
-      return end_local_read(*c, m);
+      return end_local_read(*c, m, out);
     const auto& asked = std::get<query>(c->body);
     if (asked.consistency == consistency::linearizable) {
       calls_.end_attempt(m.id, std::move(m.result).map([&](bytes body) {
@@ -251,6 +267,7 @@ public:
       if (now < c.deadline) // otherwise the caller's deadline may just have been short
         finder_.silent(c.at);
     });
+    leave_blocked_replica(now, out);
     reconcile_offline();
     calls_.regroup(now);
     number_own(now, out);
@@ -328,11 +345,14 @@ private:
   }
 
   void take(call&& c, instant now, outbox& out) {
+    c.taken_at = now;
     if (draining_.begun())
-      return calls_.refuse(c, errc::stopped, "");
+      return calls_.refuse(c, copies_of(c) ? errc::outcome_unknown : errc::stopped, "");
     const bool is_checked = c.relayed && c.last_hop;
     if (!is_checked && roster() && uses_anothers_session(*roster(), c.origin, c.body))
       return refuse_anothers_session(c);
+    if (copies_of(c))
+      return take_copy(std::move(c));
     if (std::holds_alternative<resume_session>(c.body) && !resumes_sessions())
       return calls_.refuse(c, errc::busy, "this node does not use protocol version 6 yet");
     if (std::holds_alternative<keep_session>(c.body))
@@ -348,8 +368,25 @@ private:
       return take_local_query(std::move(c), now, out);
     if (c.last_hop && !view().leads)
       return calls_.refuse(c, errc::not_leader, "", view().leader);
+    // Without a leader, a long silence would leave the sender in doubt.
+    if (c.origin && !asked && !finder_.known() && !finder_.target(now))
+      c.deadline = std::min(c.deadline, now + options_.suspect_after * 3 / 2);
     offline_waiting_ = offline_waiting_ || c.offline;
     calls_.take(std::move(c));
+  }
+
+  /// Returns the copies that wait for an equal command; null if this leader has proposed none.
+  [[nodiscard]] std::vector<ticket>* copies_of(const call& c) {
+    const auto* written = c.own ? nullptr : std::get_if<command>(&c.body);
+    return written ? copies_.waiting_for(*written) : nullptr;
+  }
+
+  /// A copy adds no work, so it skips the line. Its first entry may still be applied.
+  void take_copy(call&& c) {
+    if (!calls_.has_space_for(c))
+      return calls_.refuse(c, errc::outcome_unknown, "an earlier attempt is in the log");
+    const auto id = calls_.admit(std::move(c));
+    serve(id, *calls_.find(id));
   }
 
   /// Refuses a call in the session of another member. If the entry that admits that member is not
@@ -406,7 +443,7 @@ private:
     c.phase = call_phase::asking;
     const auto& asked = std::get<query>(c.body);
     const auto quiet_for = asked.consistency == consistency::session ? asked.age_max : interval{0};
-    out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.origin, quiet_for});
+    out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.origin, quiet_for, c.deadline});
   }
 
   /// Returns null if the attempt `id` at the node `at` was abandoned.
@@ -450,14 +487,40 @@ private:
     const auto index = a.result->index;
     if (index > view().applied && has_vote(*roster(), self_))
       await_entries(index, out);
-    calls_.continue_here(c, detail::local_reads::replica_timeout, now);
-    out.tell(ask_replica{id, std::get<query>(c.body).body, index,
-                         now + detail::local_reads::index_timeout, !c.origin});
+    calls_.continue_here(c, now);
+    c.read_index = index;
+    reads_.note_asked(c, now);
+    out.tell(ask_replica{id,
+                         std::get<query>(c.body).body,
+                         index,
+                         now + detail::local_reads::index_timeout,
+                         !c.origin,
+                         {},
+                         c.deadline});
+  }
+
+  void leave_blocked_replica(instant now, outbox& out) {
+    if (now >= reads_.next_look().value_or(instant::max())) {
+      reads_.begin_look();
+      for (const auto id : calls_.select(
+               [](const call& c) { return c.reads_here && c.phase == call_phase::asking; }))
+        if (reads_.is_blocked(*calls_.find(id), view(), now))
+          calls_.lose_attempt(id, errc::timed_out);
+        else
+          reads_.note_asked(*calls_.find(id), now);
+    }
+    if (const auto next = reads_.next_look())
+      out.wake(*next);
   }
 
   /// Only a refusal by the state machine is final. The leader may know a query that this node
-  /// lacks.
-  void end_local_read(call& c, replica_answer& m) {
+  /// lacks. A busy replica may have had the entries after the query in its mailbox.
+  void end_local_read(call& c, replica_answer& m, outbox& out) {
+    if (const auto index = std::exchange(c.read_index, {});
+        !m.result && m.result.error().code == errc::timed_out && index != log_index{}
+        && index <= view().commit)
+      return out.tell(
+          ask_replica{m.id, std::get<query>(c.body).body, index, {}, !c.origin, {}, c.deadline});
     if (!m.result && m.result.error().code != errc::rejected) {
       c.reads_here = m.result.error().code == errc::timed_out; // then `send_held` counts a miss
       return calls_.lose_attempt(m.id, m.result.error().code);
@@ -503,7 +566,9 @@ private:
     if (membership_.session() && !membership_.removed() && !draining_.begun() && resumes_sessions())
       if (const auto later = calls_.want_resumed(membership_.session(), now))
         out.wake(*later);
-    calls_.number_waiting(rules_.session_window);
+    calls_.number_waiting(rules_.session_window, now);
+    if (const auto later = calls_.flow().rests_until())
+      out.wake(*later);
   }
 
   void send_held(instant now, outbox& out) {
@@ -560,8 +625,21 @@ private:
   }
 
   void serve(ticket id, call& c) {
-    if (is_write(c.body)) {
+    const auto* foreign = c.own ? nullptr : std::get_if<command>(&c.body);
+    if (auto* copies = copies_of(c)) {
       c.phase = call_phase::proposed;
+      calls_.flow().end(c, false);
+      std::erase_if(*copies, [this](ticket earlier) { return !calls_.find(earlier); });
+      copies->push_back(id);
+      ++calls_.counters().copies;
+    } else if (auto known = foreign ? copies_.kept_reply(*foreign) : std::nullopt) {
+      calls_.flow().end(c, false);
+      calls_.close(id, std::move(*known));
+      ++calls_.counters().copies;
+    } else if (is_write(c.body)) {
+      c.phase = call_phase::proposed;
+      if (foreign)
+        copies_.proposed(id, *foreign);
       // This node never resends a forwarded request, so the body can be moved.
       serving_.propose(id,
                        payload_of(c.last_hop ? std::move(c.body) : calls_.next_body(c), payloads_),
@@ -573,10 +651,17 @@ private:
     }
   }
 
+  /// Ends the attempt of the oldest proposed call, and of its copies, without an outcome.
+  void lose_entry(ticket id) {
+    calls_.lose_attempt(id);
+    for (const auto copy : copies_.take_oldest(id))
+      calls_.lose_attempt(copy);
+  }
+
   /// Sends the open commands again, because only the next leader knows whether they are committed.
   /// Also called if this leader cannot apply them, because its state machine has stopped.
   void lose_leadership() {
-    serving_.give_up([&](ticket id) { calls_.lose_attempt(id); });
+    serving_.give_up([this](ticket id) { lose_entry(id); });
     if (!view().leads)
       calls_.refuse_last_hops(view().leader);
   }
@@ -612,6 +697,8 @@ private:
 
   call_tracker calls_;
   serving serving_;
+  detail::command_copies copies_;
+  detail::successor_brake brake_{options_.suspect_after / 2, options_.brake_limit};
   detail::local_reads reads_;
   payload_pool payloads_;
   duplicate_filter seen_;

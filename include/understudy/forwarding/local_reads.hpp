@@ -19,6 +19,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 #include <variant>
@@ -30,8 +31,10 @@ class local_reads {
 public:
   /// Time for which a query waits at the replica for its index.
   static constexpr interval index_timeout = std::chrono::milliseconds{10};
-  /// Time after which a replica without a reply counts as blocked, for example by a snapshot.
+  /// Time for which a query waits for a replica that loads or writes a snapshot.
   static constexpr interval replica_timeout = 5 * index_timeout;
+  /// Time without any reply after which a replica counts as blocked.
+  static constexpr interval stall_timeout = std::chrono::seconds{1};
 
   /// Returns true if the next attempt of a held call may use this node's copy.
   [[nodiscard]] static bool suits(const call& c) {
@@ -85,6 +88,24 @@ public:
 
   // -- results -----------------------------------------------------------------------------------
 
+  /// Records that a query waits at the replica.
+  void note_asked(const call& c, instant now) {
+    const auto wait = std::min(replica_timeout, (c.deadline - c.sent_at) / 2);
+    look_at_ = std::min(look_at_.value_or(instant::max()), now + std::max(wait, gather_time));
+  }
+  void note_reply(instant now) { replied_at_ = now; }
+
+  /// Returns the time at which to look for blocked queries; none if no query waits.
+  [[nodiscard]] std::optional<instant> next_look() const { return look_at_; }
+  void begin_look() { look_at_.reset(); }
+
+  /// Returns true if a query should leave the replica for the leader. A replica that is only busy
+  /// keeps its queries, because they would otherwise run twice.
+  [[nodiscard]] bool is_blocked(const call& c, const core_view& view, instant now) const {
+    return now - std::max(c.sent_at, replied_at_) >= std::min(
+               view.replica_pauses ? replica_timeout : stall_timeout, (c.deadline - c.sent_at) / 2);
+  }
+
   void note_served() { detour_ = {}; }
 
   /// Takes a query that has waited in vain. After several in a row, queries go straight to the
@@ -109,6 +130,8 @@ private:
   instant asked_at_ = {}; ///< of `newest_`
   interval detour_{0};    ///< after the next miss
   instant detour_end_ = {};
+  instant replied_at_ = {}; ///< of the replica
+  std::optional<instant> look_at_;
   std::set<member_id> differing_;
 };
 

@@ -33,6 +33,8 @@ struct call_options {
   std::size_t waiting_max = 0;
   /// Internal: maximum size of a message to another process. The network sets it.
   std::size_t body_bytes_max = SIZE_MAX;
+  /// Internal: size from which a connection drops messages. The network sets it.
+  std::size_t queue_bytes_max = 16 << 20;
 };
 
 namespace detail {
@@ -54,8 +56,8 @@ struct call_space {
 
 /// Options for the requests that a node takes.
 struct forwarder_options {
-  /// Time without a reply after which the node repeats a forwarded request; > 0. It doubles with
-  /// each attempt, up to 8 times the value.
+  /// Least time without a reply after which the node repeats a forwarded request; > 0. It grows
+  /// with slow replies, and with each attempt. A leader's backlog is about a quarter of this time.
   interval suspect_after = std::chrono::milliseconds{300};
   call_options calls = {};
   /// Takes commands without a known leader, and keeps them until there is one or this node takes a
@@ -77,12 +79,15 @@ struct forwarder_options {
   /// Lets commands beyond `session_window` wait until their deadline, before they fail with
   /// `overloaded`. They leave a quarter of `calls_max` and of `bytes_max` to other calls.
   bool wait_for_window = false;
+  /// Internal: maximum time for which a leader slows a burst for the successor of a stopping voter.
+  /// `spawn_node` sets it to `monitor.leave_limit`.
+  interval brake_limit = std::chrono::seconds{10};
 };
 
 /// Options of a client.
 struct client_options {
-  /// Time without a reply after which the client asks another node; > 0. It doubles with each
-  /// attempt, up to 8 times the value.
+  /// Least time without a reply after which the client asks another node; > 0. It grows with slow
+  /// replies, and with each attempt.
   interval attempt_timeout = std::chrono::milliseconds{500};
   std::uint32_t window = 64; ///< maximum of commands in flight; up to `session_window`; > 0
   bool spread = false;       ///< starts with a random node instead of the first

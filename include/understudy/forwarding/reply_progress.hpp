@@ -4,6 +4,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/forwarding/call.hpp>
+#include <understudy/wire/watch.hpp>
 
 #include <algorithm>
 
@@ -13,7 +14,8 @@ namespace understudy {
 ///
 /// Replies come in about the order of their requests. So a request without a reply is lost, or
 /// cannot be served, if a reply to a later one has come. Otherwise its reply is still on its way,
-/// and a repeated request would only make the queue longer.
+/// and a repeated request would only make the queue longer. After slow replies, new attempts get
+/// more time.
 class reply_progress {
 public:
   /// Records the arrival of the reply to the request `to`.
@@ -24,6 +26,24 @@ public:
     return c.at == last_.from && c.sent_at >= last_.sent_at ? last_.came_at + pause : instant{};
   }
 
+  /// Records how long a peer has worked on `c`, with or without success. Session queries and
+  /// watchers do not count, because they may wait for an entry.
+  void measure(const call& c, instant now) {
+    const auto* asked = std::get_if<query>(&c.body);
+    if (c.phase != call_phase::sent
+        || (asked && (asked->consistency == consistency::session || wire::is_watch(asked->body))))
+      return;
+    if (const auto took = now - c.sent_at; took >= slowest(now)) {
+      slowest_ = took;
+      slowest_until_ = now + 8 * took;
+    }
+  }
+
+  /// Returns the time of the slowest recent reply.
+  [[nodiscard]] interval slowest(instant now) const {
+    return now < slowest_until_ ? slowest_ : interval{0};
+  }
+
 private:
   struct reply {
     member_id from = {};
@@ -31,6 +51,8 @@ private:
     instant came_at = {};
   };
   reply last_;
+  interval slowest_{0};
+  instant slowest_until_ = {};
 };
 
 } // namespace understudy

@@ -148,7 +148,8 @@ enum class next_step : std::uint8_t {
   if (c.refusal && !is_write(c.body))
     return {errc::timed_out,
             "the deadline passed at a stopped state machine: " + c.refusal->detail};
-  if (c.phase != call_phase::held && c.phase != call_phase::paused && c.phase != call_phase::parked)
+  if (c.phase != call_phase::held && c.phase != call_phase::paused && c.phase != call_phase::parked
+      && c.phase != call_phase::waiting)
     return {errc::timed_out, "the deadline passed before a reply arrived"};
   if (c.crowded && !std::get<command>(c.body).session)
     return {errc::overloaded, "earlier commands have filled session_window until the deadline"};
@@ -156,6 +157,17 @@ enum class next_step : std::uint8_t {
 }
 
 namespace detail {
+
+/// Returns the error of a command that a burst has kept in its line for too long.
+[[nodiscard]] inline failure crowded_out(errc code = errc::overloaded) {
+  return {code, "the cluster cannot complete the earlier commands before the deadline"};
+}
+
+/// Returns true if an attempt has ended in the line of a healthy node. That node knows only the
+/// time of the attempt, so its error must let the senders of all releases continue.
+[[nodiscard]] inline bool was_crowded_out(errc code, interval retry_after) {
+  return code == errc::busy && retry_after > interval{0};
+}
 
 /// Returns the error of a command that has expired while `obstacle` held up its session.
 [[nodiscard]] inline failure explained(failure expired, const failure& obstacle) {

@@ -62,6 +62,7 @@ protected:
   }
 
   mail_source source;
+  understudy::detail::call_lane lane = {};
 
 private:
   void take_step() {
@@ -81,6 +82,7 @@ private:
                                        }});
                    }};
     slot.mark_urgent(); // the hosts and senders of other nodes wait
+    slot.use_lane(lane);
     expected<request_body> routed = std::move(what);
     if (source.route)
       understudy::detail::address_to(*source.route, routed);

@@ -108,6 +108,7 @@ public:
   host_actor(caf::actor_config& config, std::shared_ptr<const host_plan> plan,
              singleton_lease lease)
       : driving_actor{config, plan->source}, plan_{std::move(plan)}, lease_{std::move(lease)} {
+    lane = understudy::detail::call_lane::hosts;
     auto terms = plan_->terms;
     terms.origin.node = source.body->lives ? source.body->id() : member_id{};
     host_.emplace(static_cast<mail::host_driver&>(*this), lease_.token(), std::move(terms));

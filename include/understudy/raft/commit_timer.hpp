@@ -22,9 +22,14 @@ public:
 
   /// Counts each entry of the batches that are completely committed.
   void committed(log_index through, instant now, latency_histogram& into) {
-    for (; !open_.empty() && open_.front().last <= through; open_.pop_front())
-      into.add(now - open_.front().appended_at, open_.front().entries);
+    for (; !open_.empty() && open_.front().last <= through; open_.pop_front()) {
+      latest_ = now - open_.front().appended_at;
+      into.add(latest_, open_.front().entries);
+    }
   }
+
+  /// Returns the time that the last committed batch has taken.
+  [[nodiscard]] interval latest() const { return latest_; }
 
 private:
   struct batch {
@@ -34,6 +39,7 @@ private:
   };
 
   std::deque<batch> open_;
+  interval latest_{0};
 };
 
 } // namespace understudy

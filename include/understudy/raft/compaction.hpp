@@ -36,6 +36,11 @@ public:
   /// Returns true if the last snapshot has failed, for example because it did not fit on the disk.
   [[nodiscard]] bool lacks_space() const { return pause_ > interval{0}; }
 
+  /// Returns true while the state machine writes a snapshot, and so serves nothing.
+  [[nodiscard]] bool pauses_replica(const core_state& state) const {
+    return asked_ && asked_->is_own && !made_ && !state.options.machine_freezes;
+  }
+
   void consider(core_state& state, instant now, outbox& out) {
     if (installs_ != state.counts.installs) {
       installs_ = state.counts.installs;

@@ -459,7 +459,8 @@ private:
             .incoming = incoming(),
             .founded_at = leader ? leader->founded_at() : instant{},
             .fresh_before = sight_.fresh_at(),
-            .has_lasting_pin = own ? std::optional{keeps_pin} : std::nullopt};
+            .has_lasting_pin = own ? std::optional{keeps_pin} : std::nullopt,
+            .replica_pauses = state_.is_busy() || compaction_.pauses_replica(state_)};
   }
 
   /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.

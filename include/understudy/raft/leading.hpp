@@ -128,7 +128,9 @@ public:
     // During a change of voters, only this leader can roll it back.
     if (!to || transfer_.active() || !can_succeed(to, state, now) || changes_voters(state))
       return;
-    transfer_.begin(to, now + state.options.transfer_limit);
+    // In a burst, the successor first has to store the backlog.
+    const auto backlog = std::min(2 * commit_timer_.latest(), state.options.suspect_after);
+    transfer_.begin(to, now + std::max(state.options.transfer_limit, backlog));
   }
 
   /// Replies to a voter that waits for its turn to write a snapshot.
@@ -523,12 +525,13 @@ private:
   }
 
   /// A listener must also have loaded its snapshot. Otherwise a replacement could leave only voters
-  /// that cannot serve.
+  /// that cannot serve. The lag counts from the commit index, because a burst is ahead of all
+  /// peers.
   [[nodiscard]] bool caught_up(member_id id, const progress& peer, const core_state& state,
                                instant now) const {
     if (peer.busy_since && !has_vote(*state.newest().content, id))
       return false;
-    return peer.caught_up(first_index_, state.log.last().index, state.options.catch_up_gap)
+    return peer.caught_up(first_index_, state.commit(), state.options.catch_up_gap)
            && peer.is_of_use(now, state.options.suspect_after);
   }
 
@@ -540,7 +543,8 @@ private:
             .in_contact = peer.has_answered(now, state.options.suspect_after),
             .unfit = peer.unfit,
             .loading = peer.loading,
-            .busy = peer.busy_since.has_value()};
+            .busy = peer.busy_since.has_value(),
+            .snapshot_bytes = peer.chunks().next()};
   }
 
   replication replication_;

@@ -24,7 +24,8 @@ struct core_options {
   interval election_timeout_max = std::chrono::milliseconds{600};
   interval campaign_step
       = std::chrono::milliseconds{5}; ///< time between two turns of the schedule; > 0
-  /// Maximum time for which proposals wait during a leadership transfer; > 0.
+  /// Maximum time for which proposals wait during a leadership transfer; > 0. If commits are
+  /// slower, the leader allows the time of two commits, up to `suspect_after`.
   interval transfer_limit = std::chrono::milliseconds{50};
   /// If proposals follow each other within this time, the leader sends a new commit index with the
   /// next entries, and followers apply in batches. Each waits at most this long, or for a

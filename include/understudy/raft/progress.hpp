@@ -8,6 +8,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/snapshot.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/flow_window.hpp>
 #include <understudy/raft/chunk_window.hpp>
 
 #include <algorithm>
@@ -52,12 +53,17 @@ public:
     case flow::probe:
       return !probing_;
     case flow::replicate:
-      return entries_in_flight_ < window_entries && bytes_in_flight_ < window_bytes;
+      return entries_in_flight_ < window_entries && messages_.used().bytes < window_bytes
+             && messages_.has_space();
     case flow::snapshot:
       return false;
     }
     return false;
   }
+
+  /// Returns the messages with entries in flight. Heartbeats and replies to requests wait behind
+  /// them, so a slow peer gets fewer.
+  [[nodiscard]] detail::flow_window& messages() { return messages_; }
 
   /// Records that the entries up to `last` were sent.
   void sent(log_index last, std::size_t entries, std::size_t bytes) {
@@ -67,9 +73,8 @@ public:
     }
     if (entries == 0)
       return;
-    in_flight_.push_back({last, entries, bytes});
+    in_flight_.push_back({last, entries, messages_.add(bytes)});
     entries_in_flight_ += entries;
-    bytes_in_flight_ += bytes;
     next_ = last.next();
   }
 
@@ -82,7 +87,7 @@ public:
       next_ = match_.next();
     while (!in_flight_.empty() && in_flight_.front().last <= match_) {
       entries_in_flight_ -= in_flight_.front().entries;
-      bytes_in_flight_ -= in_flight_.front().bytes;
+      messages_.remove(in_flight_.front().share, true);
       in_flight_.pop_front();
     }
     if (mode_ != flow::snapshot) {
@@ -186,7 +191,7 @@ private:
   struct batch {
     log_index last;
     std::size_t entries;
-    std::size_t bytes;
+    detail::flow_window::share share;
   };
 
   void back_to_probing() {
@@ -199,7 +204,7 @@ private:
   void forget_in_flight() {
     in_flight_.clear();
     entries_in_flight_ = 0;
-    bytes_in_flight_ = 0;
+    messages_ = {};
   }
 
   generation stream_;
@@ -210,7 +215,7 @@ private:
   bool probing_ = false; ///< a probe is in flight
   std::deque<batch> in_flight_;
   std::size_t entries_in_flight_ = 0;
-  std::size_t bytes_in_flight_ = 0;
+  detail::flow_window messages_;
   std::shared_ptr<const snapshot> image_;
   chunk_window chunks_;
 };

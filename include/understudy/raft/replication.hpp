@@ -163,18 +163,26 @@ private:
 
   bool send_entries(member_id id, progress& peer, core_state& state, generation read_round,
                     instant now, outbox& out) {
+    const auto& o = state.options;
     bool any = false;
+    peer.messages().measure(o.suspect_after / 3, now);
     while (peer.next() <= state.log.last().index && peer.next() > state.log.oldest()
-           && peer.has_room(state.options.window_entries, state.options.window_bytes)) {
+           && peer.has_room(o.window_entries, usable_bytes(o))) {
       auto part
-          = state.entries_from(peer.next(), state.log.last().index,
-                               state.options.append_entries_max, state.options.append_bytes_max);
+          = state.entries_from(peer.next(), state.log.last().index, o.append_entries_max,
+                               std::min(o.append_bytes_max, peer.messages().limit().bytes / 2 + 1));
       if (!part)
         break;
       send_append(id, peer, state, std::move(*part), read_round, now, out);
       any = true;
     }
+    peer.messages().begin_round(now);
     return any;
+  }
+
+  /// Leaves an eighth of `window_bytes` free, which is the size of a connection's queue by default.
+  static std::size_t usable_bytes(const core_options& o) {
+    return o.window_bytes - o.window_bytes / 8;
   }
 
   /// Returns the index of the entry before the next one to send to `peer`.
@@ -205,7 +213,6 @@ private:
                                 .read_round = read_round});
   }
 
-  /// Leaves an eighth of `window_bytes` free, which is the size of a connection's queue by default.
   UNDERSTUDY_RARE static void send_chunks(member_id id, progress& peer, core_state& state,
                                           instant now, outbox& out) {
     const auto& o = state.options;
@@ -218,7 +225,7 @@ private:
       peer.begin_snapshot(state.image);
     if (peer.full) // a full disk could not store the snapshot
       return;
-    const auto bytes_max = std::min(o.window_bytes / 8 * 7, 32 * o.snapshot_chunk_bytes);
+    const auto bytes_max = std::min(usable_bytes(o), 32 * o.snapshot_chunk_bytes);
     while (window.has_room(peer.image()->size(), bytes_max)) {
       auto chunk = state.reads.chunk(peer.image(), window.next(), o.snapshot_chunk_bytes);
       if (!chunk)

@@ -13,7 +13,7 @@ namespace understudy {
 
 /// A leadership transfer in progress (thesis §3.10).
 ///
-/// Proposals are held meanwhile, so callers see a pause of at most `transfer_limit`. If the
+/// Proposals are held meanwhile, so callers see a pause: see `transfer_limit`. If the
 /// transfer fails, the leader appends them.
 class transfer {
 public:

@@ -154,6 +154,8 @@ public:
   void on(ask_replica& m, instant now, outbox& out) {
     if (wire::is_watch(m.body))
       feed_.ask(std::move(m), at_.index, now, out);
+    else if (now > m.expires)
+      refuse(m.id, {errc::timed_out, "the state machine was busy until the deadline"}, out);
     else if (m.at_least <= at_.index && state_ != trust::torn)
       answer_or_hold(m, now, out);
     else if (m.at_least > at_.index && failed_)

@@ -158,6 +158,8 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.forwarder.proof_time = 2 * options.core.election_timeout_max;
   options.forwarder.since_of = kind.since_in;
   options.forwarder.calls.body_bytes_max = start->network.body_bytes_max;
+  options.forwarder.calls.queue_bytes_max = start->network.queue_bytes_max;
+  options.forwarder.brake_limit = options.monitor.leave_limit;
   if (!options.parts.all().empty())
     options.forwarder.check = kind.check;
   auto shared = std::make_shared<node_context>(
@@ -325,6 +327,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   shared->calls.allow(options.calls.calls_max);
   auto limited = options;
   limited.calls.body_bytes_max = opened->body_bytes_max;
+  limited.calls.queue_bytes_max = opened->queue_bytes_max;
   member_handles actors;
   actors.forwarder = detail::join<client>(
       all, spawn_typed<forwarder_actor<client>>(

@@ -111,7 +111,8 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                         .protocol_version = o.protocol_max,
                         .loop = &loop,
                         .poll_limit = o.poll_limit,
-                        .body_bytes_max = o.limits.connection.body_bytes_max};
+                        .body_bytes_max = o.limits.connection.body_bytes_max,
+                        .queue_bytes_max = o.limits.connection.queue_bytes_max};
 }
 
 } // namespace detail

@@ -134,6 +134,8 @@ private:
 
   /// Maximum rounds in which the components settle. A real batch needs far fewer.
   static constexpr int rounds_max = 10'000;
+  /// Time after which a batch sends its output so far. A busy actor would otherwise seem blocked.
+  static constexpr interval batch_time_max = std::chrono::milliseconds{25};
 
   // -- incoming messages --------------------------------------------------------------------------
 
@@ -167,13 +169,15 @@ private:
       return step(); // a hook adds to the step that is running
     const bool is_sound = guarded(step);
     working_ = false;
-    if (!is_sound || in_batch_)
+    if (!is_sound || (in_batch_ && now() < settle_by_))
       return;
-    in_batch_ = has_mail(self_);
-    if (!in_batch_)
-      end_batch();
-    else
+    if (in_batch_)
+      settle_parts();
+    else if (in_batch_ = has_mail(self_); in_batch_)
       post(origin_of(self_), forget_type(self_.ctrl()), shell_control{batch_over{}});
+    else
+      return end_batch();
+    settle_by_ = now() + batch_time_max;
   }
 
   void connect(std::shared_ptr<const actor_table> table) {
@@ -216,6 +220,10 @@ private:
 
   void end_batch() {
     in_batch_ = false;
+    settle_parts();
+  }
+
+  void settle_parts() {
     if (!frozen())
       guarded([&] {
         parts_->settle(now(), output_, rounds_max);
@@ -309,6 +317,7 @@ private:
   std::vector<instant> timers_;                  ///< set and not yet received, the earliest last
   std::vector<sibling_message> early_notices_;   ///< received before `begin_work`
   bool has_begun_ = false;
+  instant settle_by_ = {};
   bool in_batch_ = false; ///< a `batch_over` is in the mailbox
   bool working_ = false;  ///< a step is running
 };

@@ -51,6 +51,7 @@ using node_host
   options.core.volatile_log = options.core.volatile_log && !own.self.durable;
   options.core.asks_to_lead_alone = true;
   options.core.machine_freezes = machine->kind().can_freeze;
+  options.forwarder.brake_limit = options.membership.leave_limit;
   if (!options.parts.empty())
     options.forwarder.check = machine->kind().check;
   auto& membership = options.membership;

@@ -13,6 +13,7 @@
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/call_trial.hpp>
 #include <understudy/testing/sweeps/operator_trials.hpp>
+#include <understudy/testing/sweeps/random_burst.hpp>
 #include <understudy/testing/sweeps/random_cluster.hpp>
 #include <understudy/testing/sweeps/random_faults.hpp>
 #include <understudy/testing/sweeps/random_load.hpp>
@@ -78,6 +79,8 @@ public:
     check_end();
     if (plan_.copies)
       copy_directories();
+    if (plan_.seed % burst_every == 0 && plan_.options.parts.empty() && !plan_.guest)
+      detail::burst_run{detail::draw_burst(plan_.seed)}.execute();
     return summary();
   }
 
@@ -96,6 +99,11 @@ private:
       plan.locks = plan.copies = false;
       if (plan.disasters > 0)
         plan.faults[fault::update] = 0;
+    }
+    if (auto random = random_stream{plan.seed}.fork("lines"); random.chance(0.25)) {
+      // Few commands fit into flight, so that the faults meet the lines of a burst.
+      plan.options.forwarder.calls.queue_bytes_max = random.between<std::size_t>(1, 1'000);
+      plan.options.client.calls.queue_bytes_max = random.between<std::size_t>(1, 1'000);
     }
     plan.mixes = plan.mixes && plan.options.parts.empty() && !plan.guest;
     if (plan.mixes)
@@ -449,6 +457,8 @@ private:
 
   /// Maximum number of rounds of operator help before the run fails.
   static constexpr int rounds_max = 7;
+  /// Number of seeds for each further cluster with a burst, which takes as long as two runs.
+  static constexpr std::uint64_t burst_every = 128;
 
   run_plan plan_;
   random_stream random_;

@@ -131,6 +131,12 @@ private:
   template <class C>
   using for_machine = std::conditional_t<std::same_as<C, transact_and_push>, C, for_member<C>>;
 
+  /// True for the commands that keep a lock, a place in its line, a key or a job.
+  template <class C>
+  static constexpr bool renews
+      = std::same_as<C, key_value::lock> || std::same_as<C, key_value::attend>
+        || std::same_as<C, key_value::touch> || std::same_as<C, job_queue::extend>;
+
   /// Returns an upper bound for the size of the reply, or 0 if that is small.
   [[nodiscard]] static std::size_t reply_bytes_of(const store_command& what) {
     if (const auto* transaction = std::get_if<key_value::transact>(&what))
@@ -158,6 +164,8 @@ private:
         then.then(unsupported());
       else if (const for_machine<C> asked{std::move(command)}; name)
         calls_.submit_as(*name, asked, limit).then(std::move(then));
+      else if constexpr (renews<C>)
+        calls_.for_leases().submit_with_receipt(asked, limit).then(std::move(then));
       else
         calls_.submit_with_receipt(asked, limit).then(std::move(then));
     };

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Limits the work in flight to the amount that its receiver completes in a given time.
+///
+/// The window measures rounds. A round is the time until all items that were in flight at its start
+/// have ended. The shortest round is the *base*: the round trip and one sync, which less work would
+/// not shorten. The window aims at rounds of the base plus a `backlog`. It limits both the number
+/// of items and their bytes, because either can be the cost.
+
+#include <understudy/core/assert.hpp>
+#include <understudy/core/time.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+namespace understudy::detail {
+
+/// The owner calls `measure`, adds items while there is space, and then calls `begin_round`.
+class flow_window {
+public:
+  /// The part of the window that one item takes; 0 bytes: none.
+  struct share {
+    std::size_t bytes = 0;
+    std::uint64_t round = 0;
+  };
+
+  struct load {
+    std::size_t items = 0;
+    std::size_t bytes = 0;
+  };
+
+  /// The limit for a receiver whose speed is unknown.
+  static constexpr load first_limit{64, std::size_t{256} << 10};
+
+  /// Returns true if one more item of any size may begin. An empty window always has space.
+  [[nodiscard]] bool has_space() const {
+    return used_.items < limit().items && used_.bytes < limit().bytes;
+  }
+
+  [[nodiscard]] load used() const { return used_; }
+  [[nodiscard]] load limit() const { return known_.limit; }
+
+  /// Returns the number of places that an item takes: one, or more by its share of the bytes.
+  [[nodiscard]] std::size_t places_of(std::size_t bytes) const {
+    return std::clamp<std::size_t>(bytes * limit().items / limit().bytes, 1, limit().items);
+  }
+
+  /// Returns the time that a new item will probably take. One late round does not count.
+  [[nodiscard]] interval latency() const { return std::min(known_.last, known_.before_last); }
+
+  /// Returns the time of the last round, or of the open round if that is longer.
+  [[nodiscard]] interval newest_delay(instant now) const {
+    return std::max(known_.last, round_ ? now - round_->began : interval{0});
+  }
+
+  [[nodiscard]] share add(std::size_t bytes) {
+    ++used_.items;
+    used_.bytes += bytes;
+    has_new_ = true;
+    return {bytes, rounds_};
+  }
+
+  /// Ends an item. Refusals and outages show no speed, so a round needs an item that `was_served`.
+  void remove(share one, bool was_served) {
+    UNDERSTUDY_ASSERT(used_.items > 0 && used_.bytes >= one.bytes, "an item ends once");
+    --used_.items;
+    used_.bytes -= one.bytes;
+    if (round_ && one.round < rounds_) {
+      --round_->open;
+      round_->has_served = round_->has_served || was_served;
+    }
+  }
+
+  /// Begins a round with the new items, unless one is open.
+  void begin_round(instant now) {
+    if (!std::exchange(has_new_, false) || round_ || used_.items == 0)
+      return;
+    round_ = round{now, used_, used_.items, false};
+    ++rounds_;
+  }
+
+  /// Adapts the limit if a round has ended, or is far too slow to wait for its end.
+  void measure(interval backlog, instant now) {
+    if (!round_ || (round_->open > 0 && !is_overdue(*round_, backlog, now)))
+      return;
+    const auto ended = *round_;
+    round_.reset();
+    if (!ended.has_served)
+      return;
+    const auto done = std::max(ended.size.items - ended.open, ended.size.items / 8);
+    const auto took = std::max(now - ended.began, interval{1})
+                      * static_cast<std::int64_t>(ended.size.items)
+                      / static_cast<std::int64_t>(done);
+    // A lone item has no backlog. The first round of several items may be mostly backlog.
+    const auto base = ended.size.items == 1 ? std::min(took, known_.base ? known_.last : took)
+                                            : std::min(took, known_.base.value_or(backlog));
+    known_.base = base;
+    if (took > base + backlog)
+      shrink(ended.size, took, base + backlog);
+    else
+      grow(ended.size, took, base + backlog);
+    known_.before_last = std::exchange(known_.last, took);
+    known_.last_items = ended.size.items;
+  }
+
+  /// Forgets all measurements, because the items go to another receiver.
+  void restart() {
+    round_.reset();
+    known_ = {};
+  }
+
+private:
+  static constexpr double growth_max = 4;
+  /// Number of late rounds in a row after which the delay counts as the new base.
+  static constexpr int late_max = 4;
+
+  struct round {
+    instant began;
+    load size;
+    std::size_t open;
+    bool has_served;
+  };
+
+  struct measurements {
+    load limit = first_limit;
+    std::optional<interval> base = {};
+    interval last{0};
+    interval before_last{0};
+    std::size_t last_items = 0;
+    int late = 0; ///< rounds in a row
+  };
+
+  /// A few items that are stuck show no speed.
+  [[nodiscard]] bool is_overdue(const round& one, interval backlog, instant now) const {
+    return one.has_served && one.open > 1 + one.size.items / 4
+           && now - one.began > known_.base.value_or(backlog) + 2 * backlog;
+  }
+
+  [[nodiscard]] static double ratio(interval a, interval b) {
+    return static_cast<double>(a.count()) / static_cast<double>(std::max(b, interval{1}).count());
+  }
+
+  [[nodiscard]] static std::size_t scaled(std::size_t amount, double by) {
+    return static_cast<std::size_t>(static_cast<double>(amount) * by);
+  }
+
+  /// One late round with space left may be a pause of the receiver, so it leaves the first limit.
+  /// Further cuts are deep enough to end any delay that the backlog causes.
+  void shrink(load size, interval took, interval aim) {
+    if (++known_.late == late_max) {
+      known_.base = std::min(took, known_.last);
+      known_.late = 0;
+      return;
+    }
+    const bool was_full = size.items >= limit().items || size.bytes >= limit().bytes;
+    const auto least = known_.late == 1 && !was_full ? first_limit : load{1, 1};
+    const auto by = ratio(aim, took) * (known_.late == 1 ? 1 : 0.75);
+    auto& [items, bytes] = known_.limit;
+    items = std::min(items, std::max(least.items, scaled(size.items, by)));
+    bytes = std::min(bytes, std::max(least.bytes, scaled(size.bytes, by)));
+  }
+
+  /// With a long base, a share of the time allows only small steps. So the number also grows by the
+  /// cost of the items that the previous round lacked.
+  void grow(load size, interval took, interval aim) {
+    known_.late = 0;
+    auto& [items, bytes] = known_.limit;
+    if (size.items >= items && size.items > 3 * known_.last_items / 2)
+      items = size.items
+              + scaled(size.items - known_.last_items,
+                       ratio(aim - took, std::max(took - known_.last, aim / 32)));
+    const auto by = std::min(ratio(aim, took), growth_max);
+    items = std::max(items, scaled(size.items, by) + 1);
+    bytes = std::max(bytes, scaled(size.bytes, by));
+  }
+
+  load used_;
+  measurements known_;
+  std::optional<round> round_;
+  std::uint64_t rounds_ = 0;
+  bool has_new_ = false; ///< an item was added since the last `begin_round`
+};
+
+} // namespace understudy::detail

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/tools/flow_window.hpp>
+
+#include <doctest/doctest.h>
+
+#include <vector>
+
+namespace flow_window_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr interval backlog = 75ms;
+
+/// A receiver that takes `base`, and `cost` for each item.
+struct receiver {
+  interval base = 1ms;
+  interval cost = 1ms;
+  std::size_t item_bytes = 100;
+  detail::flow_window window = {};
+  instant now{1h};
+
+  /// Fills the window for some rounds, and returns the number of items in the last round.
+  std::size_t play(int rounds, bool serves = true, std::size_t offered = 10'000) {
+    std::vector<detail::flow_window::share> open;
+    for (; rounds > 0; --rounds) {
+      for (open.clear(); window.has_space() && open.size() < offered;)
+        open.push_back(window.add(item_bytes));
+      window.begin_round(now);
+      now += base + cost * std::ssize(open);
+      for (const auto one : open)
+        window.remove(one, serves);
+      window.measure(backlog, now);
+    }
+    return open.size();
+  }
+};
+
+} // namespace
+
+TEST_CASE("a window settles at the work of its backlog, whatever an item costs") {
+  for (const interval cost : {20us, 1'000us, 10'000us})
+    for (const std::size_t size : {100u, 500'000u}) {
+      receiver it{.cost = cost, .item_bytes = size};
+      it.play(1, true, 1);
+      const auto work = cost * static_cast<int>(it.play(20));
+      CHECK(work >= backlog * 2 / 3);
+      CHECK(work <= 2 * backlog);
+    }
+}
+
+TEST_CASE("a long round trip opens the window within two rounds") {
+  receiver it{.base = 80ms, .cost = 1us};
+  it.play(1, true, 1);
+  CHECK(it.play(2) >= 1'024);
+}
+
+TEST_CASE("a delay that less work does not shorten becomes the base") {
+  for (const interval base : {80ms, 200ms}) {
+    receiver it{.cost = 100us};
+    const auto before = it.play(10);
+    it.base = base;
+    CHECK(it.play(25) >= before * 2 / 3);
+  }
+}
+
+TEST_CASE("items that take longer than the backlog do not ratchet the window up") {
+  receiver it{.cost = 200ms, .item_bytes = 1'000'000};
+  for (int i = 0; i < 100; ++i)
+    CHECK(it.play(1) <= 2);
+}
+
+TEST_CASE("one pause leaves the first limit, and does not count as the latency") {
+  receiver it{.cost = 100us};
+  it.play(10);
+  it.base = 5s;
+  it.play(1, true, 1);
+  CHECK(it.window.limit().items == detail::flow_window::first_limit.items);
+  CHECK(it.window.latency() < 2 * backlog);
+}
+
+TEST_CASE("quick refusals do not open the window") {
+  receiver it{.cost = 0us};
+  CHECK(it.play(5, false) == detail::flow_window::first_limit.items);
+}
+
+} // namespace flow_window_test

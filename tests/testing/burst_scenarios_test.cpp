@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/testing/sweeps/random_burst.hpp>
+
+#include <doctest/doctest.h>
+
+namespace burst_scenarios_test {
+
+using namespace understudy;
+using namespace std::chrono_literals;
+using testing::tally;
+using testing::detail::burst_plan;
+using testing::detail::burst_run;
+
+TEST_CASE("F1 to F4: a burst gets the capacity at each entrance, whatever the bottleneck is") {
+  for (std::uint64_t seed = 0; seed < 15; ++seed) {
+    CAPTURE(seed);
+    burst_plan plan{.seed = seed,
+                    .bottleneck = static_cast<burst_plan::limit>(seed % 3),
+                    .at = static_cast<burst_plan::entrance>(seed / 3),
+                    .capacity = 200};
+    if (plan.bottleneck == burst_plan::limit::machine) {
+      plan.value_bytes = 10;
+      plan.capacity = plan.at == burst_plan::entrance::clients ? 600 : 200;
+    }
+    CHECK_NOTHROW(burst_run{plan}.execute());
+  }
+}
+
+TEST_CASE("F1 to F4: a burst of large values fills no send queue") {
+  const burst_plan plan{
+      .bottleneck = burst_plan::limit::link, .value_bytes = 500'000, .capacity = 40};
+  CHECK_NOTHROW(burst_run{plan}.execute());
+}
+
+TEST_CASE("successors with slower disks get their seats in a burst") {
+  burst_run burst{{.capacity = 300}};
+  auto& run = burst.cluster();
+  const auto nodes = run.nodes();
+  for (std::size_t i = 3; i < 6; ++i)
+    run.set_rates(nodes[i], {.disk_bytes = 5'000'000});
+  burst.begin();
+  run.run_for(8s);
+  for (std::size_t i = 0; i < 3; ++i)
+    run.step_aside(nodes[i]);
+  REQUIRE(run.run_until([&] { return run.nodes().size() == 3; }, 11s));
+  CHECK(burst.share_of_capacity(2s) > 0.6);
+  burst.end();
+}
+
+TEST_CASE("a leader hands over in a burst at its first attempt") {
+  burst_run burst{{}};
+  auto& run = burst.cluster();
+  burst.begin();
+  run.run_for(1s);
+  const auto next = run.nodes()[1];
+  run.tell(run.leader(), transfer_leadership{next});
+  CHECK(run.run_until([&] { return run.leader() == next; }, 300ms));
+  burst.end();
+  CHECK(burst.failed() == 0);
+}
+
+TEST_CASE("a follower behind a slow link lags, and still serves its callers") {
+  burst_run burst{{.at = burst_plan::entrance::leader, .value_bytes = 100'000}};
+  auto& run = burst.cluster();
+  const auto slow = run.nodes()[1];
+  run.set_rates(slow, {.link_bytes = 3'000'000});
+  burst.begin();
+  run.run_for(3s);
+  const auto id = run.submit(slow, tally::bump{3});
+  CHECK(run.run_until([&] { return run.answer(id).has_value(); }, 500ms));
+  CHECK(run.overflows() == 0);
+}
+
+TEST_CASE("a listener with slow queries keeps them, also beside writes") {
+  burst_run burst{{}};
+  auto& run = burst.cluster();
+  const auto listener = run.nodes()[3];
+  run.set_rates(listener, {.queries = 10});
+  for (int i = 0; i < 20; ++i) {
+    run.submit(run.leader(), tally::bump{3});
+    run.run_for(i * 50us);
+    run.ask(listener, tally::count{3});
+    run.run_for(10ms);
+  }
+  burst.end();
+  CHECK(run.part<forwarder>(listener).counters().reads_local == 20);
+}
+
+} // namespace burst_scenarios_test
