@@ -29,6 +29,7 @@ struct load_control {
   score_book scores = {};
   std::atomic<double> rate_per_second{0}; ///< of each client; 0: as fast as `in_flight_max` allows
   std::atomic<std::uint64_t> open{0};     ///< requests that wait for a reply
+  std::atomic<bool> bursts{false};        ///< the actors of a burst keep sending
 };
 
 /// The state of one load actor.
@@ -49,6 +50,7 @@ struct load_figures {
   double sent = 0; ///< requests since `paced_since`
   std::uint64_t in_flight = 0;
   std::shared_ptr<std::atomic<std::uint64_t>> answered = nullptr;
+  bool is_burst = false; ///< the actor sends at full speed, and only during a burst
 };
 
 struct load_beat {};
@@ -63,10 +65,12 @@ namespace demo {
 class load_actor : public caf::event_based_actor {
 public:
   load_actor(caf::actor_config& config, std::shared_ptr<load_control> control,
-             load_figures::client target, std::shared_ptr<std::atomic<std::uint64_t>> answered)
+             load_figures::client target, std::shared_ptr<std::atomic<std::uint64_t>> answered,
+             bool is_burst = false)
       : caf::event_based_actor(config), state_{.control = std::move(control),
                                                .target = std::move(target),
-                                               .answered = std::move(answered)} {}
+                                               .answered = std::move(answered),
+                                               .is_burst = is_burst} {}
 
   caf::behavior make_behavior() override {
     state_.paced_since = std::chrono::steady_clock::now();
@@ -76,8 +80,10 @@ public:
 
 private:
   void tick() {
-    send_due(std::chrono::steady_clock::now());
-    if (state_.control->feed.over() && state_.in_flight == 0)
+    const bool is_over = state_.is_burst ? !state_.control->bursts : state_.control->feed.over();
+    if (!is_over)
+      send_due(std::chrono::steady_clock::now());
+    if (is_over && state_.in_flight == 0)
       return quit();
     understudy::post_to_self_at(*this, std::chrono::steady_clock::now() + load_figures::beat,
                                 load_beat{});
@@ -86,7 +92,7 @@ private:
   /// Sends the requests that are due. If the actor falls behind, it skips the missed requests
   /// instead of catching up.
   void send_due(moment now) {
-    const auto rate = state_.control->rate_per_second.load();
+    const auto rate = state_.is_burst ? 0 : state_.control->rate_per_second.load();
     const std::chrono::duration<double> elapsed = now - state_.paced_since;
     const auto most = rate == 0 ? load_figures::in_flight_max : load_figures::in_flight_paced_max;
     double left = rate == 0 ? load_figures::in_flight_max : elapsed.count() * rate - state_.sent;

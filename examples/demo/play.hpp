@@ -36,7 +36,8 @@ using namespace std::chrono_literals;
 constexpr auto graceful_pause_max = 100ms;
 constexpr auto durable_pause_max = 1s; ///< other programs share the disk
 constexpr auto crash_pause_max = 1s;
-constexpr auto loss_pause_max = 5s; ///< all nodes load their data again
+constexpr auto burst_pause_max = 3s; ///< the callers of a burst wait for each other
+constexpr auto loss_pause_max = 5s;  ///< all nodes load their data again
 
 /// Pause between two steps. Otherwise a request in flight at the end of a step could be delayed by
 /// the next step's crash, and its wait would count for both steps.
@@ -99,6 +100,11 @@ struct demo_options {
   return common.has_value();
 }
 
+[[nodiscard]] inline bool listens(const player& p) {
+  const auto role = p.node.status().role;
+  return p.alive && (role == role::listener || role == role::temporary_listener);
+}
+
 class play {
 public:
   play(caf::actor_system& system, const demo_options& options,
@@ -126,6 +132,7 @@ public:
       replace_everybody();
     }
     replace_everybody();
+    burst();
     finish();
     return std::move(report_);
   }
@@ -171,10 +178,6 @@ private:
   void pull_sources() {
     auto step = begin("pull sources", {"S2", "S7", "S11", "S12"});
     const auto voters = cluster_.roles().voters.size();
-    const auto listens = [](const player& p) {
-      const auto role = p.node.status().role;
-      return p.alive && (role == role::listener || role == role::temporary_listener);
-    };
     if (std::ranges::none_of(cluster_.players(), listens))
       return skip(step, "there is no listener");
     await("each listener to pull from a follower", 10s, [&] {
@@ -292,6 +295,28 @@ private:
       heal(name + " has stopped");
       end(step, durable_pause_max);
     }
+  }
+
+  /// Replaces a voter while the listeners get more requests than the cluster can take.
+  void burst() {
+    auto step = begin("burst", {"S3", "S4", "S7"});
+    const auto* leads = cluster_.leader();
+    if (!leads || std::ranges::none_of(cluster_.players(), listens))
+      return skip(step, "there is no listener");
+    const auto name = leads->name;
+    screen_.say("a burst reaches the listeners, and " + name + " is replaced");
+    control_->bursts = true;
+    for (const auto& p : cluster_.players())
+      if (listens(p))
+        system_.spawn<load_actor>(control_, p.node.actor(), p.answered, true);
+    let_pass(500ms, step.name);
+    see_off(name, false);
+    if (const auto voters = cluster_.roles().voters; std::ranges::count(voters, name) > 0)
+      report_.remarks.push_back(name + " has stopped with its seat in the burst");
+    let_pass(500ms, step.name);
+    control_->bursts = false;
+    enter();
+    end(step, burst_pause_max);
   }
 
   /// Stops the load, waits until all nodes have caught up, and compares counts and states.
