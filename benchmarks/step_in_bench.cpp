@@ -11,6 +11,7 @@
 //                fourth node has pulled everything. `..._new_ms`: an empty node starts with the
 //                signal. `etcd_ms`: a killed member is removed at once, and a learner is added and
 //                promoted. Without `durable`, etcd has its files on a RAM disk. All take turns.
+//                `silent_listener_ms` is the time after SIGSTOP, which closes no connection.
 //
 // In the other benchmarks, all nodes run in one process, and store parcels of 1 KiB.
 //
@@ -109,6 +110,8 @@ void successor(benchmark::State& state) {
         note(name + std::string{"_listener_ms"}, nodes.replace_follower(signal));
         note(name + std::string{"_new_ms"}, nodes.replace_follower(signal));
       }
+      nodes.add();
+      note("silent_listener_ms", nodes.replace_follower(SIGSTOP));
       note("etcd_ms", etcd.replace_follower());
       state.SetIterationTime(times["stop_listener_ms"].back() / 1e3);
     }

@@ -120,6 +120,8 @@ public:
              && seen["voters"].size() == seats && std::ranges::count(seen["voters"], id) == 0;
     });
     const auto took = std::chrono::steady_clock::now() - began;
+    if (signal == SIGSTOP)
+      old.process->signal(SIGKILL);
     static_cast<void>(old.process->wait());
     if (data_)
       std::filesystem::remove_all(data_->make(old.name));

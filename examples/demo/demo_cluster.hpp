@@ -194,12 +194,13 @@ public:
       return false;
     const auto claims = std::min<std::size_t>(alive(), options_.rules.max_voters);
     const auto seats = claims - (claims % 2 == 0 ? 1 : 0);
+    if (status.voters.size() < seats)
+      return false;
     return std::ranges::all_of(players_, [&](const player& p) {
       if (!p.alive)
         return true;
       const auto own = p.node.status();
-      const bool seated = std::ranges::find(status.voters, own.id) != status.voters.end();
-      return own.leader == leads->node.id() && own.ready && (seated || own.rank > seats)
+      return own.leader == leads->node.id() && own.ready
              && own.applied + lag_bound >= status.commit;
     });
   }

@@ -348,4 +348,8 @@ TEST_CASE("the layouts and the queries of version 9 keep their bytes") {
   CHECK(std::get<declare_versions>(there_and_back(vote).what).layout == layout);
 }
 
+TEST_CASE("the message and the setting of version 10 keep their bytes") {
+  check_golden("version_10.txt", protocol_samples::of_version_10());
+}
+
 } // namespace message_codec_test

@@ -274,4 +274,15 @@ TEST_CASE("a restarted node without a leader names the voters that it waits for"
   CHECK(board.read().awaited_voters.empty());
 }
 
+TEST_CASE("a node that has lost its leader during a change names both groups of voters") {
+  auto in = *four();
+  in.outgoing = in.voters;
+  in.voters.back() = {4};
+  auto view = view_of(std::make_shared<const configuration>(in));
+  view.leader = {};
+  status_board board{{4}};
+  write(board, view);
+  CHECK(board.read().awaited_voters == "a, b, d and of a, b, c");
+}
+
 } // namespace status_test

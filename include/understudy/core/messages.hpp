@@ -376,6 +376,15 @@ struct silence_report {
   void fields(auto visit) { visit(members); }
 };
 
+namespace detail {
+
+/// Reports that the sender is about to shut down, and keeps its seat.
+struct shutdown_report {
+  void fields(auto visit) { visit(); }
+};
+
+} // namespace detail
+
 // -- surveyor to surveyor ------------------------------------------------------------------------
 
 /// Asks a member for its report.
@@ -527,6 +536,7 @@ inline constexpr table messages{
     row<stop_report>{{"stop_report", 50, stop_reports_since, monitor, monitor}},
     row<stop_decided>{{"stop_decided", 51, stop_reports_since, monitor, monitor}},
     row<silence_report>{{"silence_report", 52, stop_reports_since, monitor, monitor}},
+    row<shutdown_report>{{"shutdown_report", 53, quick_seats_since, monitor, monitor}},
 };
 
 } // namespace detail::message_rows

@@ -17,7 +17,7 @@
 namespace understudy {
 
 /// The newest protocol version that this release knows.
-inline constexpr std::uint32_t protocol_newest = 9;
+inline constexpr std::uint32_t protocol_newest = 10;
 
 /// The first version that a configuration can name, and whose leaders take `use_protocol_version`.
 inline constexpr std::uint32_t protocol_in_use_since = 6;
@@ -47,6 +47,12 @@ inline constexpr std::uint32_t carried_digests_since = 9;
 inline constexpr std::uint32_t layouts_since = 9;
 /// The first version whose leaders give read indexes. Other members need not know it.
 inline constexpr std::uint32_t read_indexes_since = 9;
+
+namespace detail {
+/// The first version in which an absent voter loses its seat at once. It has `shutdown_report`, and
+/// the setting `keep_seats`.
+inline constexpr std::uint32_t quick_seats_since = 10;
+} // namespace detail
 
 /// The first version with `stop_report` and `silence_report`. Other members need not know it.
 inline constexpr std::uint32_t stop_reports_since = 8;

@@ -62,6 +62,10 @@ struct settings {
   /// (raft/read_lease.hpp).
   std::uint32_t lease_ms = 0;
 
+  /// With 1, an absent voter keeps its seat for `evict_after_ms`, as it does before protocol
+  /// version 10. With 0, a listener takes the seat at once.
+  std::uint32_t keep_seats = 0;
+
   /// The table of settings. Calls `row` for each field, in their order. A setting without a range
   /// must be positive.
   ///
@@ -86,6 +90,8 @@ struct settings {
     row(0, "command_bytes_max", &settings::command_bytes_max, "maximum size of an encoded command");
     row(2, "lease_ms", &settings::lease_ms,
         "time for which the leader reads without a quorum; 0 is off", 0, lease_ms_limit);
+    row(6, "keep_seats", &settings::keep_seats,
+        "1 lets an absent voter keep its seat for evict_after_ms", 0, 1);
   }
 
   [[nodiscard]] interval evict_after() const { return duration_of(evict_after_ms); }

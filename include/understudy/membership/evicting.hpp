@@ -2,7 +2,10 @@
 #pragma once
 
 /// \file
-/// Decides when the leader marks a member `evicted` (S3, S4).
+/// Decides when the leader takes a voter's seat, or marks a member `evicted` (S3, S4).
+///
+/// An absent voter loses its seat at once, and gets no mark (seats/absences.hpp). The longer waits
+/// in this file apply to its membership, and to the seats that this rule leaves in place.
 ///
 /// The mark takes the member's rank, so the leader needs proof or a long silence. Any contact
 /// restarts a member's clock (M18). A silent voter keeps its rank until a successor is ready or
@@ -31,8 +34,10 @@
 #include <understudy/membership/plan.hpp>
 #include <understudy/membership/replacement_tracker.hpp>
 #include <understudy/membership/seating.hpp>
+#include <understudy/membership/seats/absences.hpp>
 #include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/membership/seats/silences.hpp>
+#include <understudy/membership/seats/stand_ins.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -49,7 +54,7 @@
 
 namespace understudy {
 
-/// Marks members as evicted, one at a time.
+/// Unseats voters and marks members as evicted, one at a time.
 class evictor {
 public:
   explicit evictor(std::shared_ptr<const monitor_options> options)
@@ -67,7 +72,8 @@ public:
     return replacement_.delegated(s);
   }
 
-  void pump(monitor_context s, const seat_giver& giver) {
+  void pump(monitor_context s, const seat_giver& giver, const detail::shutdowns& down = {}) {
+    absences_.pump(s, down);
     find_replaced(s.view.newest);
     watch_unfit(s);
     watch_substitutes(s);
@@ -82,8 +88,10 @@ public:
             return evict(m.id, *found, giver, s);
           if (const auto next = has_vote(s.roster(), m.id) ? ready_successor(m, s) : member_id{};
               next && keeps_survival(s.roster(), m.id, next))
-            return unseat(m.id, next, s);
+            return unseat({m.id, next, "reaches the leader only through another member"}, s);
         }
+    if (const auto& swap = absences_.due())
+      unseat(*swap, s);
   }
 
   /// Returns true while a mark is not in the log yet. The voters must not change until then.
@@ -108,7 +116,7 @@ public:
   /// Returns the members that would take the seat of a voter that has been silent for a while. They
   /// do not ask for it themselves, so the leader brings them up to date.
   [[nodiscard]] std::vector<member_id> substitutes() const {
-    std::vector<member_id> result;
+    auto result = absences_.invited();
     for (const auto& s : substitutes_)
       result.push_back(s.id);
     return result;
@@ -153,6 +161,9 @@ private:
       return s.view.unfit;
     if (needs_relay(id, options_->election_timeout, s))
       return true;
+    if (const auto* who = find(s.roster(), id);
+        who && detail::has_quick_seats(s.roster()) && detail::is_silent(*options_, s, *who))
+      return true;
     const auto found = std::ranges::find(substitutes_, id, &substitute::id);
     return found != substitutes_.end() && s.now - found->since >= options_->catch_up_limit;
   }
@@ -182,21 +193,15 @@ private:
     requested_ = {who, s.label(who) + " " + found.why};
   }
 
-  [[nodiscard]] static std::vector<member_id> swapped(std::vector<member_id> voters, member_id who,
-                                                      member_id successor) {
-    std::erase(voters, who);
-    voters.push_back(successor);
-    return voters;
-  }
-
   [[nodiscard]] static bool keeps_survival(const configuration& in, member_id who,
                                            member_id successor) {
     return !survive_any_zone(in, in.voters)
-           || survive_any_zone(in, swapped(in.voters, who, successor));
+           || survive_any_zone(in, detail::swapped(in, who, successor));
   }
 
-  void unseat(member_id who, member_id successor, monitor_context& s) {
-    const auto voters = swapped(s.roster().voters, who, successor);
+  void unseat(const detail::seat_swap& swap, monitor_context& s) {
+    const auto& [who, successor, why] = swap;
+    const auto voters = detail::swapped(s.roster(), who, successor);
     const auto base = s.view.newest.index;
     change_voters change{.base = base, .voters = voters, .id = slot_.begin(s.tickets, base)};
     if (const auto zone = zone_of(s.roster(), who); zone != zone_of(s.roster(), successor)) {
@@ -204,9 +209,7 @@ private:
       change.failed_at = s.log_now();
     }
     s.out.tell(std::move(change));
-    requested_ = {who,
-                  s.label(who) + " reaches the leader only through another member, so "
-                      + s.label(successor) + " takes its seat",
+    requested_ = {who, s.label(who) + " " + why + ", so " + s.label(successor) + " takes its seat",
                   decision::passed_over};
   }
 
@@ -410,6 +413,7 @@ private:
   change_slot slot_ = {};
   eviction requested_ = {}; ///< the last change in `slot_`
   replacement_tracker replacement_;
+  detail::absences absences_{options_};
   std::vector<substitute> substitutes_ = {};
   std::vector<unfit_voter> unfit_ = {};
   configuration_ptr compared_ = nullptr;

@@ -12,6 +12,7 @@
 #include <understudy/membership/evicting.hpp>
 #include <understudy/membership/handing_over.hpp>
 #include <understudy/membership/leaving/reinstating.hpp>
+#include <understudy/membership/leaving/shutdowns.hpp>
 #include <understudy/membership/leaving/stop_handler.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
@@ -67,9 +68,9 @@ public:
 
   /// Runs all tasks. `leaves` is true if this node is leaving. `hands_over` is true while it
   /// transfers leadership, so that the next leader changes the voters.
-  void pump(monitor_context s, bool leaves, bool hands_over) {
+  void pump(monitor_context s, bool leaves, bool hands_over, const detail::shutdowns& down = {}) {
     stops_.pump(s);
-    evictor_.pump(s, giver_);
+    evictor_.pump(s, giver_, down);
     dropper_.pump(s);
     reinstater_.pump(s, leaves);
     relocator_.pump(s);

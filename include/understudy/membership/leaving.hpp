@@ -13,6 +13,7 @@
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/leave_step.hpp>
 #include <understudy/membership/leaving/own_stop.hpp>
+#include <understudy/membership/leaving/shutdowns.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seats/silences.hpp>
@@ -61,7 +62,10 @@ public:
     keeps_seat_ = how.steps_aside ? options_->self.durable : how.keep_seat;
     if (how.steps_aside)
       stop_.announce(s.now);
-    show(keeps_seat_ && !how.steps_aside ? leave_step::hand_over : leave_step::announce, s);
+    shuts_down_ = keeps_seat_ && !how.steps_aside;
+    if (shuts_down_)
+      detail::report_shutdown(s);
+    show(shuts_down_ ? leave_step::hand_over : leave_step::announce, s);
   }
 
   [[nodiscard]] detail::own_stop& stop() { return stop_; }
@@ -170,6 +174,8 @@ private:
     order_.withdraw(requests);
     tries_ = 0;
     step_ = leave_step::ended;
+    if (shuts_down_) // its contact during a long drain has looked like a restart
+      detail::report_shutdown(s);
     end_.how = how;
     end_.detail = std::move(detail);
     end_.without_seat = stop_.is_without_seat(s);
@@ -329,6 +335,7 @@ private:
   instant leader_known_ = {}; ///< last time at which a leader was known
   instant leader_lost_ = {};
   bool keeps_seat_ = false; ///< the node only stops
+  bool shuts_down_ = false; ///< it stops without offering its seat
   bool is_refused_ = false; ///< the leader refused the mark, because all members leave
   bool drained_ = false;
   leave_ended end_ = {};

@@ -33,6 +33,7 @@
 #include <understudy/membership/leaving/own_mark.hpp>
 #include <understudy/membership/leaving/reinstating.hpp>
 #include <understudy/membership/leaving/replaced.hpp>
+#include <understudy/membership/leaving/shutdowns.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/option_checks.hpp>
 #include <understudy/membership/restoring_together.hpp>
@@ -105,7 +106,7 @@ public:
       = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
                   order_request, order_reply, founding_report>;
   using later_peer_messages = type_list<digest_report, restore_report, relayed, stop_report,
-                                        stop_decided, silence_report>;
+                                        stop_decided, silence_report, detail::shutdown_report>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
                             cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
   using later_notices = type_list<peer_connected, digests_compared, stop_announced>;
@@ -223,6 +224,10 @@ public:
   void on(member_id from, silence_report& what, instant now, outbox&) {
     if (from == leader())
       silences_.heard(what, now);
+  }
+
+  void on(member_id from, detail::shutdown_report&, instant now, outbox& out) {
+    shutdowns_.heard(from, *options_, context_at(now, out));
   }
 
   void on(member_id from, digest_report& what, instant now, outbox& out) {
@@ -353,6 +358,7 @@ public:
       if (!leaver_.has_begun())
         ask_for_rank(*options_, s, reminders_);
       report_stop(s);
+      shutdowns_.pump(*options_, s, silences_);
       if (leadership_)
         lead(s);
       silences_.pump(*options_, s);
@@ -428,7 +434,7 @@ public:
 private:
   /// Runs the tasks of the leader, and replies to the members whose stops are decided.
   void lead(monitor_context s) {
-    leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over());
+    leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over(), shutdowns_);
     const stop_decided reply{view_.committed.index};
     for (const auto id : leadership_->take_decided(view_))
       if (id != s.self) {
@@ -655,6 +661,7 @@ private:
   detail::end_watch ends_ = {};
   detail::voter_links links_ = {};
   detail::silences silences_ = {};
+  detail::shutdowns shutdowns_ = {};
   term_number inherited_in_ = {}; ///< the last term in which `signs_` took over the `silences_`
   std::optional<stop_report> stop_report_ = {}; ///< the last one that this node made
   detail::lag_watch lag_{options_->lag_max};

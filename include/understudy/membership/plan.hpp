@@ -51,6 +51,7 @@ struct outlook {
   bool held_back = false;               ///< its zone has to wait (roster/zone_failures.hpp)
   stop_kind at_stop = stop_kind::leave; ///< only for forecasts
   bool lost = false; ///< its process has ended, or its silence is too long for a pause
+  bool away = false; ///< it has not restarted in time, but its eviction is not due yet
 };
 
 /// The input of plan().
@@ -216,15 +217,20 @@ private:
   }
 
   /// Makes an even group odd again (S9). A marked member may still return or be replaced, and a
-  /// voter that has failed is better removed than a healthy one. So both postpone this step.
+  /// voter that has failed is better removed than a healthy one. So both postpone this step. A
+  /// member that is away counts as evicted.
   void restore_parity() {
-    const auto odd = seats(now_).seats;
+    if (next_.size() % 2 == 1)
+      return;
+    auto members = now_.members;
+    std::erase_if(members, [&](const member& m) { return outlook_of(m.id).away; });
+    const auto odd = seats(members, now_.rules.max_voters).seats;
     const auto is_marked
         = [](const member& m) { return m.status != standing::present || m.stopping; };
     const auto is_healthy
         = [&](member_id id) { return outlook_of(id).in_contact && outlook_of(id).caught_up; };
     if (vacant_.empty() && odd >= unannounced_floor(now_)
-        && std::ranges::none_of(now_.members, is_marked) && std::ranges::all_of(next_, is_healthy))
+        && std::ranges::none_of(members, is_marked) && std::ranges::all_of(next_, is_healthy))
       trim_to(odd);
   }
 

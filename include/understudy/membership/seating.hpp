@@ -14,6 +14,7 @@
 #include <understudy/membership/seats/change_slot.hpp>
 #include <understudy/membership/seats/sentences.hpp>
 #include <understudy/membership/seats/silences.hpp>
+#include <understudy/membership/seats/stand_ins.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/spread.hpp>
 #include <understudy/roster/succession.hpp>
@@ -161,12 +162,14 @@ private:
   }
 
   /// Updates `absent_`. A voter that stops cannot wait until a silent listener has missed
-  /// `catch_up_limit`.
+  /// `catch_up_limit`. An open seat does not wait either, because a dead voter that has lost its
+  /// seat is the first in line.
   void find_absent(monitor_context& s) {
     absent_.clear();
     const auto& in = s.roster();
     if (std::ranges::none_of(in.members,
-                             [&](const member& m) { return m.stopping && has_vote(in, m.id); }))
+                             [&](const member& m) { return m.stopping && has_vote(in, m.id); })
+        && !(detail::has_quick_seats(in) && open_seats(in) > 0))
       return;
     for (const auto& m : in.members) {
       if (m.id == s.self || !in_line(m) || has_vote(in, m.id))
@@ -338,17 +341,20 @@ private:
                   .committed = view.committed.index == view.newest.index,
                   .term_committed = view.term_committed,
                   .self_unfit = view.unfit};
+    const bool evicts_late = in.newest->rules.evict_after() > detail::restart_time;
     for (const auto& m : view.newest.content->members) {
       const auto* peer = detail::peer_of(view, m.id);
       const auto leaving = signs.leaving_since(m.id);
-      in.outlooks.push_back({.id = m.id,
-                             .asked = detail::is_among(asked_, m.id),
-                             .caught_up = peer && peer->caught_up,
-                             .in_contact = peer && peer->in_contact,
-                             .passed_over = passed_over(m.id, now),
-                             .overdue = leaving && is_overdue(*leaving, now),
-                             .held_back = now < held_until(m, view),
-                             .lost = peer && is_lost(m.id, view, signs, now)});
+      in.outlooks.push_back(
+          {.id = m.id,
+           .asked = detail::is_among(asked_, m.id),
+           .caught_up = peer && peer->caught_up,
+           .in_contact = peer && peer->in_contact,
+           .passed_over = passed_over(m.id, now),
+           .overdue = leaving && is_overdue(*leaving, now),
+           .held_back = now < held_until(m, view),
+           .lost = peer && is_lost(m.id, view, signs, now),
+           .away = evicts_late && signs.was_silent(m.id, now - detail::restart_time)});
     }
     return in;
   }
@@ -356,7 +362,7 @@ private:
   std::shared_ptr<const monitor_options> options_;
   std::vector<member_id> asked_ = {};   ///< in the order of their requests
   std::vector<member_id> invited_ = {}; ///< these do not ask, because no seat is open
-  std::vector<member_id> absent_ = {};  ///< the silent listeners, while a voter stops
+  std::vector<member_id> absent_ = {};  ///< the silent listeners, while a seat has to pass
   std::vector<claimant> claims_ = {};
   interval patience_ = options_->catch_up_limit; ///< for a claimant; shorter while a stop waits
   std::optional<track_members> tracked_ = {};    ///< the last lists sent to the core

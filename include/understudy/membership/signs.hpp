@@ -92,9 +92,14 @@ public:
   /// Returns true if the member's process has ended and its log was only in memory.
   /// Only the leader may call this function.
   [[nodiscard]] bool is_gone(const member& who, instant now) const {
-    const auto end = gone_.find(who.id);
-    return !who.durable && end != gone_.end()
-           && (now - end->second < certain || now - last(who.id) >= certain);
+    return !who.durable && has_surely_ended(who.id, now);
+  }
+
+  /// Returns true if the member's process has just ended, or has been silent since an older end.
+  /// Only the leader may call this function.
+  [[nodiscard]] bool has_surely_ended(member_id who, instant now) const {
+    const auto end = gone_.find(who);
+    return end != gone_.end() && (now - end->second < certain || now - last(who) >= certain);
   }
 
   /// Returns true if the member's process has ended, and nothing has disproved that.

@@ -319,6 +319,11 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                                      log_index) {
   if (auto good = validate(what.rules); !good)
     return tl::unexpected{good.error()};
+  if (what.rules.keep_seats > next.rules.keep_seats && next.protocol_version < quick_seats_since)
+    return fail(errc::version_not_in_use,
+                "keep_seats needs version " + std::to_string(quick_seats_since)
+                    + " of the protocol. The cluster uses version "
+                    + std::to_string(next.protocol_version) + ", in which voters keep their seats");
   next.rules = what.rules;
   return next;
 }

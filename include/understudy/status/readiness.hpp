@@ -40,7 +40,7 @@ enum class readiness : std::uint8_t {
 
 namespace detail {
 
-/// Returns the end of a sentence about a node without a leader; empty unless it has just started.
+/// Returns the end of a sentence about a node without a leader; empty if it knows no voters.
 [[nodiscard]] inline std::string awaited_by(const node_status& now) {
   return now.awaited_voters.empty()
              ? std::string{}

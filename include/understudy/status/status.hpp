@@ -158,8 +158,8 @@ struct node_status {
   bool disk_full = false;                     ///< this node's log waits for space
   bool draining = false;                      ///< the node or its service is about to stop
   std::string application_problem = {}; ///< the reason why the service's application is not ready
-  /// The names of the voters, while the node has had no leader since its start. A majority of them
-  /// has to run.
+  /// The names of the voters, while the node knows no leader. A majority of them has to run.
+  /// During a change of the voters, the text names both groups.
   std::string awaited_voters = {};
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.

@@ -147,9 +147,12 @@ inline void add_voters(node_status& s, const status_notes& notes) {
   const auto& core = notes.core;
   const auto& in = *core.newest.content;
   s.voters = in.voters;
-  const bool has_restarted = core.fresh_at <= notes.begun && !core.founding.possible;
-  if (!s.leader && has_restarted && find(in, s.id) && in.voters != std::vector{s.id})
-    s.awaited_voters = names_among(in.members, in.voters);
+  if (s.leader || core.founding.possible || !find(in, s.id)
+      || (in.voters == std::vector{s.id} && !in.joint()))
+    return;
+  s.awaited_voters = names_among(in.members, in.voters);
+  if (in.joint())
+    s.awaited_voters += " and of " + names_among(in.members, in.outgoing);
 }
 
 /// Adds the values that follow from the committed configuration.

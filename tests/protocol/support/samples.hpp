@@ -255,6 +255,12 @@ inline std::vector<peer_message> of_version_8() {
           enter_reply{.roster = {{7}, std::make_shared<const configuration>(marked)}}};
 }
 
+/// Returns samples of the message and the setting that version 10 has added.
+inline std::vector<peer_message> of_version_10() {
+  return {understudy::detail::shutdown_report{},
+          order_request{.id = {1}, .what = set_rules{{.keep_seats = 1}}}};
+}
+
 inline std::vector<peer_message> all() {
   auto some = of_version_1();
   for (auto& more : of_version_2())
@@ -268,6 +274,8 @@ inline std::vector<peer_message> all() {
   for (auto& more : of_version_5())
     some.push_back(std::move(more));
   for (auto& more : of_version_8())
+    some.push_back(std::move(more));
+  for (auto& more : of_version_10())
     some.push_back(std::move(more));
   return some;
 }

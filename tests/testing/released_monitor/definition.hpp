@@ -42,6 +42,7 @@ void report(const released::monitor& from, status_notes& notes) {
   notes.trails = own.trails;
   notes.heeds_predecessor = own.heeds_predecessor;
   notes.announced_stop = own.announced_stop;
+  notes.silent_voters = own.silent_voters;
 }
 
 } // namespace

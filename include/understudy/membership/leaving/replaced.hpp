@@ -12,6 +12,7 @@
 #include <understudy/roster/succession.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <span>
 #include <utility>
 #include <vector>
@@ -34,6 +35,10 @@ namespace understudy {
 }
 
 namespace detail {
+
+/// Time in which a member is expected to restart. A longer `evict_after_ms` keeps its membership,
+/// but the other members no longer wait for it.
+inline constexpr interval restart_time = std::chrono::seconds{10};
 
 /// Returns true if `id` may get a seat that is open, or that is changing hands.
 [[nodiscard]] inline bool awaits_seat(const configuration& in, member_id id) {
@@ -89,8 +94,9 @@ private:
                                   const monitor_options& o) const {
     if (old.status == standing::evicted || old.stopping)
       return o.catch_up_limit;
-    return detail::is_among(silent_, old.id) ? in.rules.evict_after() + o.catch_up_limit
-                                             : 8 * o.suspect_after;
+    return detail::is_among(silent_, old.id)
+               ? std::min(in.rules.evict_after(), detail::restart_time) + o.catch_up_limit
+               : 8 * o.suspect_after;
   }
 
   std::vector<member_id> silent_ = {};

@@ -94,6 +94,7 @@ inline constexpr option_row<settings> rule_rows[]{
     {"session_expiry",
      [](settings& s, std::string_view v) { return set_ms_from(s.session_expiry_ms, v); }},
     {"lease", [](settings& s, std::string_view v) { return set_ms_from(s.lease_ms, v); }},
+    {"keep_seats", [](settings& s, std::string_view v) { return set_from(s.keep_seats, v); }},
     {"sessions_max", [](settings& s, std::string_view v) { return set_from(s.sessions_max, v); }},
 };
 

@@ -16,6 +16,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace understudy::testing {
@@ -100,27 +101,56 @@ namespace detail {
   return voters_in(in, look_up(in, voter)->zone) >= voters_in(in, look_up(in, listener)->zone) + 2;
 }
 
-/// Returns true if one listener replaces one voter from a zone that crowds it, and all have ranks.
-[[nodiscard]] inline bool improves_spread(const configuration& from,
-                                          const std::vector<member_id>& voters) {
+/// Returns the voter and the listener that replaces it, if nothing else changes and all have ranks.
+[[nodiscard]] inline std::optional<std::pair<member_id, member_id>>
+swap_of(const configuration& from, const std::vector<member_id>& voters) {
   auto gone = from.voters;
   auto added = voters;
   std::erase_if(gone, [&](member_id id) { return contains(voters, id); });
   std::erase_if(added, [&](member_id id) { return contains(from.voters, id); });
   const auto has_rank = [order = ranked(from)](member_id id) { return contains(order, id); };
-  return gone.size() == 1 && added.size() == 1 && has_rank(gone[0])
-         && std::ranges::all_of(voters, has_rank) && is_crowding(from, gone[0], added[0]);
+  if (gone.size() == 1 && added.size() == 1 && has_rank(gone[0])
+      && std::ranges::all_of(voters, has_rank))
+    return std::pair{gone[0], added[0]};
+  return std::nullopt;
 }
 
-/// Returns true if one voter of an even group goes, while no member has a mark.
+/// Returns true if one listener replaces one voter from a zone that crowds it.
+[[nodiscard]] inline bool improves_spread(const configuration& from,
+                                          const std::vector<member_id>& voters) {
+  const auto swap = swap_of(from, voters);
+  return swap && is_crowding(from, swap->first, swap->second);
+}
+
+/// Returns true if one listener replaces one voter as the rule for absent voters allows. The rule
+/// must be in use, and the change must cost neither a directory nor the survival of a zone.
+[[nodiscard]] inline bool replaces_absent(const configuration& from, const configuration& to) {
+  const auto swap = swap_of(from, to.voters);
+  if (!swap || from.protocol_version < understudy::detail::quick_seats_since
+      || from.rules.keep_seats != 0)
+    return false;
+  const auto is_dispensable = [&](member_id id) {
+    const auto& zone = look_up(to, id)->zone;
+    return 2 * (voters_in(to, "") + (zone.empty() ? 0 : voters_in(to, zone))) < to.voters.size();
+  };
+  const auto& gone = *look_up(from, swap->first);
+  const auto& added = *look_up(from, swap->second);
+  return (added.durable || !gone.durable)
+         && (added.zone == gone.zone || std::ranges::all_of(to.voters, is_dispensable));
+}
+
+/// Returns true if one voter of an even group goes. No member may have a mark or wait for a seat,
+/// unless its eviction takes more than 10 s.
 [[nodiscard]] inline bool restores_parity(const configuration& from,
                                           const std::vector<member_id>& voters) {
   const auto is_plain
       = [](const member& m) { return m.status == standing::present && !m.stopping; };
   const auto votes = [&](member_id id) { return contains(from.voters, id); };
-  return ranked(from) == from.voters && voters.size() + 1 == from.voters.size()
-         && voters.size() % 2 == 1 && voters.size() >= least_unannounced(from.rules)
-         && std::ranges::all_of(from.members, is_plain) && std::ranges::all_of(voters, votes);
+  const bool awaits_none
+      = ranked(from) == from.voters && std::ranges::all_of(from.members, is_plain);
+  return (awaits_none || from.rules.evict_after_ms > 10'000)
+         && voters.size() + 1 == from.voters.size() && voters.size() % 2 == 1
+         && voters.size() >= least_unannounced(from.rules) && std::ranges::all_of(voters, votes);
 }
 
 } // namespace detail
@@ -182,7 +212,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
     return "the voters change without a joint configuration";
   if (to.voters.size() > to.rules.max_voters)
     return "there are more voters than max_voters";
-  if (detail::improves_spread(from, to.voters) || detail::restores_parity(from, to.voters))
+  if (detail::improves_spread(from, to.voters) || detail::restores_parity(from, to.voters)
+      || detail::replaces_absent(from, to))
     return std::nullopt;
 
   const auto order = detail::ranked(from);

@@ -41,7 +41,7 @@ public:
         links_{plan, run, dice_}, operator_{run, random.fork("operator")},
         updates_{plan.faults[fault::update] > 0, run, random.fork("updates"),
                  [this](member_id id) { return can_lose(id); }},
-        zones_{plan, run, random.fork("zones")} {
+        zones_{plan, run, random.fork("zones")}, lasting_{random.fork("lasting")} {
     run_.may_end = operator_.may_go = [this](member_id id) { return can_lose(id); };
     run_.replace = [this](member_id id) { start_again(id); };
     run_.prepare = [this](member_id id, tally& machine) {
@@ -223,21 +223,54 @@ private:
     if (!run_.keeps_log(victim) && !can_lose(victim))
       return false;
     constexpr double returning = 0.7;
-    if (run_.keeps_log(victim) && dice_.random().chance(0.5))
+    if (run_.keeps_log(victim) && lasting_.chance(0.15))
+      crash_in_a_loop(victim, lasting_.between(2, 6));
+    else if (run_.keeps_log(victim) && dice_.random().chance(0.5))
       end_at_work({victim}, returning);
     else
       end_all({victim}, returning);
     return true;
   }
 
-  /// Crashes all nodes that keep their logs, or a random subset of them, at the same moment.
+  /// Crashes a node `times` times, each time soon after its restart.
+  void crash_in_a_loop(member_id node, int times) {
+    if (times == 0 || !run_.runs(node) || !run_.keeps_log(node))
+      return;
+    run_.crash(node);
+    dice_.later(lasting_.between(interval{1}, dice_.patience()), [=, this] {
+      if (run_.sleeps(node))
+        start_again(node);
+      dice_.later(lasting_.between(interval{1}, dice_.patience()),
+                  [=, this] { crash_in_a_loop(node, times - 1); });
+    });
+  }
+
+  /// Crashes the victims one after the other, so that seats pass in between. They restart only
+  /// after the last crash.
+  void end_in_turn(const std::vector<member_id>& victims) {
+    const auto length = lasting_.between(dice_.patience() / 8, 8 * dice_.patience());
+    for (const auto id : victims) {
+      dice_.later(lasting_.between(interval{0}, length), [=, this] {
+        if (run_.runs(id) && run_.keeps_log(id))
+          run_.crash(id);
+      });
+      dice_.later(length + dice_.some_time(), [=, this] {
+        if (run_.sleeps(id))
+          start_again(id);
+      });
+    }
+  }
+
+  /// Crashes all nodes that keep their logs, or a random subset of them, mostly at the same moment.
   bool cut_power() {
     auto victims = run_.nodes();
     const bool everywhere = dice_.random().chance(0.5);
     std::erase_if(victims, [&](member_id id) {
       return !run_.keeps_log(id) || (!everywhere && dice_.random().chance(0.5));
     });
-    if (dice_.random().chance(0.5))
+    if (lasting_.chance(0.25))
+      end_in_turn(victims);
+    else if (dice_.random().chance(0.5))
       end_at_work(victims, 1);
     else
       end_all(victims, 1);
@@ -359,9 +392,19 @@ private:
     const auto part_count = static_cast<std::size_t>(place_of::added_parts) + (has_added ? 1 : 0);
     const auto part = static_cast<place_of>(dice_.random().below(part_count));
     const auto how_long = std::min(dice_.some_time(), trouble_left());
-    if (how_long > interval{0})
+    if (lasting_.chance(0.15))
+      slow_disk(node, how_long, lasting_.between(2, 8));
+    else if (how_long > interval{0})
       run_.stall(node, part, how_long);
     return how_long > interval{0};
+  }
+
+  /// Makes each of the next `syncs` syncs of a node take `each`.
+  void slow_disk(member_id node, interval each, int syncs) {
+    if (syncs == 0 || !run_.runs(node) || each > trouble_left())
+      return;
+    run_.stall(node, place_of::writer, each);
+    dice_.later(each + interval{1}, [=, this] { slow_disk(node, each, syncs - 1); });
   }
 
   [[nodiscard]] interval trouble_left() const {
@@ -431,6 +474,7 @@ private:
   random_operator operator_;
   random_updates updates_;
   random_zones zones_;
+  random_stream lasting_; ///< for the faults that repeat, or that spread over time
   std::map<member_id, std::vector<member_id>> contacts_; ///< the contacts each node started with
   std::map<member_id, bool> broken_;                     ///< true if the state machine throws
   std::set<member_id> stopping_;                         ///< cleanly stopping, to restart later

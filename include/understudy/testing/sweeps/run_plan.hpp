@@ -73,6 +73,7 @@ struct run_plan {
            + (options.segment_bytes == 0
                   ? ""
                   : " in segments of " + std::to_string(options.segment_bytes) + " bytes")
+           + (options.rules.keep_seats == 0 ? "" : ", kept seats")
            + (options.rules.lease_ms == 0
                   ? ""
                   : ", lease " + std::to_string(options.rules.lease_ms) + "ms")
@@ -237,10 +238,12 @@ inline void draw_faults(run_plan& plan, random_stream random) {
     plan.faults[one] = random.chance(0.4) ? random.between(1u, 4u) : 0;
 }
 
-/// Updates some clusters during the fault phase.
+/// Updates some clusters during the fault phase. In some others, absent voters keep their seats.
 inline void draw_updates(run_plan& plan, random_stream random) {
   if (random.chance(0.25))
     plan.faults[fault::update] = random.between(1u, 4u);
+  else if (random.chance(0.15))
+    plan.options.rules.keep_seats = 1;
 }
 
 /// Some clusters are founded by several nodes together.
