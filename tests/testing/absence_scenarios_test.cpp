@@ -36,10 +36,10 @@ struct cluster : test_support::scripted_cluster {
   [[nodiscard]] bool votes(member_id id) const { return has_vote(committed(), id); }
   [[nodiscard]] std::uint64_t changes() const { return run.rules().counters().joint; }
 
-  /// Writes through a running node after each `pause`.
+  /// Writes through the leader after each `pause`.
   void keep_writing(interval pause = 50ms) {
-    if (const auto all = run.nodes(); !all.empty())
-      run.submit(all.front(), tally::bump{1},
+    if (const auto leader = run.leader())
+      run.submit(leader, tally::bump{1},
                  [this](const expected<reply>& result) { acknowledged += result ? 1 : 0; });
     run.schedule(pause, [=, this] { keep_writing(pause); });
   }
@@ -166,7 +166,7 @@ TEST_CASE("a dead voter that has lost its seat holds up no later seat") {
   x.run.crash(x.b);
   x.run.run_for(100ms);
   x.run.leave(x.c);
-  x.run.run_for(500ms);
+  x.run.run_for(1s);
   CHECK(x.voters(x.a) == std::vector{x.a, x.d, x.e});
 }
 
@@ -184,6 +184,20 @@ TEST_CASE("a slow voter gives its seat to a listener that keeps up") {
   }
   x.run.run_for(3s);
   CHECK(x.voters(x.a) == std::vector{x.a, x.b, x.d});
+  CHECK(x.mark(x.a, x.c) == standing::present);
+}
+
+TEST_CASE("a voter whose link comes and goes costs one change, and stays a member") {
+  cluster x{4, durable()};
+  const auto before = x.changes();
+  x.keep_writing(200ms);
+  for (int round = 0; round < 10; ++round) {
+    x.run.cut(x.a, x.c);
+    x.run.run_for(2s);
+    x.run.heal();
+    x.run.run_for(1s);
+  }
+  CHECK(x.changes() == before + 1);
   CHECK(x.mark(x.a, x.c) == standing::present);
 }
 
@@ -253,6 +267,18 @@ TEST_CASE("a voter that has shut down keeps its seat for evict_after_ms, also ac
     CHECK(x.votes(down));
     x.wait([&] { return !x.votes(down); }, 12s);
   });
+}
+
+TEST_CASE("a node repeats the report of its shutdown, but waits only briefly for the replies") {
+  cluster x{5, durable()};
+  x.run.pause(x.e);
+  x.run.cut(x.a, x.c);
+  x.run.shut_down(x.c);
+  x.run.run_for(100ms);
+  x.run.heal();
+  x.wait([&] { return !x.run.runs(x.c); }, 300ms);
+  x.run.run_for(5s);
+  CHECK(x.votes(x.c));
 }
 
 TEST_CASE("a voter that has returned from a shutdown loses its seat at its next crash") {

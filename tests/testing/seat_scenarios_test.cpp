@@ -246,7 +246,9 @@ TEST_CASE("M13: nodes agree on the voters after a snapshot, a promotion and new 
 }
 
 TEST_CASE("M18: a voter that comes and goes and loses half of all costs no change at all") {
-  scripted_cluster x{4, at_most_voters(3)};
+  auto options = at_most_voters(3);
+  options.rules.keep_seats = 1; // otherwise a second of silence moves its seat
+  scripted_cluster x{4, options};
   const auto changes = x.history().size();
   const auto term = x.run.look(x.a).vote.term;
   std::uint64_t messages = 0;

@@ -378,9 +378,11 @@ struct silence_report {
 
 namespace detail {
 
-/// Reports that the sender is about to shut down, and keeps its seat.
+/// Reports that the sender is about to shut down, and keeps its seat. The receiver confirms it.
 struct shutdown_report {
-  void fields(auto visit) { visit(); }
+  bool is_reply = false;
+
+  template <class Archive> void serialize(Archive& archive) { archive(is_reply); }
 };
 
 } // namespace detail

@@ -63,13 +63,13 @@ public:
     if (how.steps_aside)
       stop_.announce(s.now);
     shuts_down_ = keeps_seat_ && !how.steps_aside;
-    if (shuts_down_)
-      detail::report_shutdown(s);
     show(shuts_down_ ? leave_step::hand_over : leave_step::announce, s);
   }
 
   [[nodiscard]] detail::own_stop& stop() { return stop_; }
   [[nodiscard]] const detail::own_stop& stop() const { return stop_; }
+
+  void shutdown_confirmed_by(member_id who) { shutdown_.confirmed_by(who); }
 
   /// Records that all calls of this node are answered.
   void drained() { drained_ = true; }
@@ -174,8 +174,8 @@ private:
     order_.withdraw(requests);
     tries_ = 0;
     step_ = leave_step::ended;
-    if (shuts_down_) // its contact during a long drain has looked like a restart
-      detail::report_shutdown(s);
+    if (shuts_down_) // after a timeout, this is the first report
+      shutdown_.report(*options_, s, {});
     end_.how = how;
     end_.detail = std::move(detail);
     end_.without_seat = stop_.is_without_seat(s);
@@ -214,7 +214,8 @@ private:
     }
     if (drained_ && is_refused_)
       end(leave_outcome::last_member, "no member is left to take over", s, requests);
-    else if (drained_)
+    else if (drained_
+             && (!shuts_down_ || shutdown_.report(*options_, s, silent) || s.now >= until_))
       end(leave_outcome::kept_seat, {}, s, requests);
     return false;
   }
@@ -327,6 +328,7 @@ private:
   std::shared_ptr<const monitor_options> options_;
   leave_step step_ = leave_step::none;
   detail::own_stop stop_{options_};
+  detail::own_shutdown shutdown_ = {};
   instant until_ = {};
   instant offer_until_ = {};  ///< a node that steps aside waits no longer for the decision
   own_order order_ = {};      ///< for the open step

@@ -226,7 +226,10 @@ public:
       silences_.heard(what, now);
   }
 
-  void on(member_id from, detail::shutdown_report&, instant now, outbox& out) {
+  void on(member_id from, detail::shutdown_report& what, instant now, outbox& out) {
+    if (what.is_reply)
+      return leaver_.shutdown_confirmed_by(from);
+    out.send(from, detail::shutdown_report{.is_reply = true});
     shutdowns_.heard(from, *options_, context_at(now, out));
   }
 

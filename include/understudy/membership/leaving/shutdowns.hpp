@@ -5,39 +5,67 @@
 /// Tracks the voters that have shut down, and so keep their seats until `evict_after_ms`.
 ///
 /// To its peers a shutdown looks like a crash. So the voter reports it to all members that may lead
-/// next. That needs neither a leader nor an entry. A lost report only lets the seat pass.
+/// next. That needs neither a leader nor an entry.
 
 #include <understudy/core/messages.hpp>
 #include <understudy/membership/leaving/replaced.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seats/silences.hpp>
+#include <understudy/membership/seats/stand_ins.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <set>
 #include <utility>
 
 namespace understudy::detail {
 
 /// Reports the shutdown of this node, if it has a seat to keep.
-inline void report_shutdown(monitor_context& s) {
-  const auto& in = s.roster();
-  if (in.protocol_version < quick_seats_since || !has_vote(in, s.self))
-    return;
-  for (const auto& m : in.members)
-    if (m.id != s.self && (in_line(m) || has_vote(in, m.id)))
-      s.out.send(m.id, shutdown_report{});
-}
+class own_shutdown {
+public:
+  void confirmed_by(member_id who) { informed_.insert(who); }
+
+  /// Repeats the report. Returns true once all running receivers have confirmed it, or after
+  /// `suspect_after`.
+  bool report(const monitor_options& o, monitor_context& s, const silences& silent) {
+    const auto& in = s.roster();
+    const auto until = until_.value_or(s.now + o.suspect_after);
+    until_ = until;
+    if (!has_quick_seats(in) || !o.self.durable || !has_vote(in, s.self) || s.now >= until)
+      return true;
+    const bool is_due = s.now >= next_;
+    if (is_due)
+      next_ = s.now + o.suspect_after / 4;
+    bool is_known = true;
+    for (const auto& m : in.members) {
+      if (m.id == s.self || informed_.contains(m.id) || !(in_line(m) || has_vote(in, m.id)))
+        continue;
+      if (is_due)
+        s.out.send(m.id, shutdown_report{});
+      is_known = is_known && (s.signs.has_ended(m.id) || silent.contains(m.id));
+    }
+    s.out.wake(next_);
+    return is_known;
+  }
+
+private:
+  std::set<member_id> informed_ = {};
+  std::optional<instant> until_ = {};
+  instant next_ = {}; ///< time of the next repetition
+};
 
 /// Keeps each report until its sender runs again.
 class shutdowns {
 public:
-  /// Takes a report. The core shows its sender as in contact for a further `suspect_after`.
+  /// Takes a report. Its sender may run for a further `suspect_after`, and the core shows it as in
+  /// contact for as long again.
   void heard(member_id from, const monitor_options& o, const monitor_context& s) {
     if (find(s.roster(), from))
-      known_[from] = {.down_at = s.now + 2 * o.suspect_after};
+      known_[from] = {.down_at = s.now + 3 * o.suspect_after};
   }
 
   void pump(const monitor_options& o, const monitor_context& s, const silences& silent) {

@@ -94,6 +94,10 @@ private:
 
   [[nodiscard]] static bool is_dead(absence state) { return state >= absence::silent; }
 
+  [[nodiscard]] static bool has_ended(member_id id, const monitor_context& s) {
+    return !is_in_contact(s.view, id) && s.signs.has_surely_ended(id, s.now);
+  }
+
   [[nodiscard]] interval limit() const { return 3 * options_->suspect_after; }
 
   /// Records the commit index. Restarts all clocks if the fault may be the leader's own.
@@ -150,7 +154,7 @@ private:
 
   [[nodiscard]] absence absence_of(member_id id, const watched& voter,
                                    const monitor_context& s) const {
-    if (!is_in_contact(s.view, id) && s.signs.has_surely_ended(id, s.now))
+    if (has_ended(id, s))
       return absence::ended;
     if (s.now - voter.replied >= limit())
       return s.now - s.signs.last(id) > options_->presence_every + options_->suspect_after
@@ -163,9 +167,10 @@ private:
   void seek_successor(member_id id, const watched& voter, const monitor_context& s) {
     auto line = stand_ins_for(s.roster(), id);
     std::erase_if(line, [&](member_id one) {
-      return is_silent(*options_, s, *find(s.roster(), one))
+      return has_ended(one, s) || is_silent(*options_, s, *find(s.roster(), one))
              || (!is_dead(voter.state) && is_on_probation(one, s.now));
     });
+    std::ranges::stable_sort(line, {}, [&](member_id one) { return is_on_probation(one, s.now); });
     const auto waited
         = static_cast<std::size_t>((s.now - voter.absent_since) / options_->suspect_after);
     line.resize(std::min(line.size(), 1 + static_cast<std::size_t>(std::bit_width(waited))));
