@@ -99,8 +99,11 @@ TEST_CASE("S3: a durable cluster survives one death after another while it has l
     x.keep_writing(random.chance(0.5) ? 50ms : 5s);
     for (int deaths = 0; deaths < 4; ++deaths) {
       const auto victim = random.pick(x.committed().voters);
+      x.run.run_for(random.between(0ms, 700ms));
+      // A late message of a dead leader can delay the election by `suspect_after`.
+      const auto limit = is_silent ? 1'600ms : x.leads(victim) ? 400ms : 100ms;
       x.run.crash(victim);
-      x.run.run_for(is_silent ? 2s : 100ms);
+      x.run.run_for(limit);
       REQUIRE_FALSE(x.votes(victim));
       REQUIRE(x.committed().voters.size() == 3);
     }
@@ -159,6 +162,17 @@ TEST_CASE("a listener that does not reply delays the seat only briefly") {
   x.run.crash(x.b);
   x.run.run_for(500ms);
   CHECK(x.voters(x.a) == std::vector{x.a, x.c, x.e});
+}
+
+TEST_CASE("a new leader offers no seat to a member that has ended before the election") {
+  cluster x{5, durable()};
+  x.drop<silence_report>([](auto&&...) { return true; });
+  x.run.crash(x.b);
+  x.run.run_for(2s);
+  x.run.crash(x.a);
+  const auto leader = x.wait_for_leader_besides({x.a});
+  x.run.run_for(100ms);
+  CHECK(x.voters(leader) == std::vector{x.c, x.d, x.e});
 }
 
 TEST_CASE("a dead voter that has lost its seat holds up no later seat") {

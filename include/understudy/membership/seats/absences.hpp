@@ -167,8 +167,7 @@ private:
   void seek_successor(member_id id, const watched& voter, const monitor_context& s) {
     auto line = stand_ins_for(s.roster(), id);
     std::erase_if(line, [&](member_id one) {
-      return has_ended(one, s) || is_silent(*options_, s, *find(s.roster(), one))
-             || (!is_dead(voter.state) && is_on_probation(one, s.now));
+      return is_missing(one, s) || (!is_dead(voter.state) && is_on_probation(one, s.now));
     });
     std::ranges::stable_sort(line, {}, [&](member_id one) { return is_on_probation(one, s.now); });
     const auto waited
@@ -180,6 +179,13 @@ private:
       if (!due_ && can_replace(next, voter.state, s))
         due_ = {id, next, text_of(voter, s.now)};
     }
+  }
+
+  /// Returns true if a listener is probably dead. Former voters are the first in line, so a new
+  /// leader relies on the ends that it knew before its election.
+  [[nodiscard]] bool is_missing(member_id id, const monitor_context& s) const {
+    return has_ended(id, s) || (s.signs.has_ended(id) && !s.signs.had_contact(id, instant{}))
+           || is_silent(*options_, s, *find(s.roster(), id));
   }
 
   [[nodiscard]] bool is_on_probation(member_id id, instant now) const {

@@ -7,6 +7,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/membership/seats/stand_ins.hpp>
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/membership_rules.hpp>
 #include <understudy/testing/simulator/rest.hpp>
@@ -147,7 +148,8 @@ public:
 
   /// Pauses a majority of the voters for longer than `evict_after`, or crashes them if all keep
   /// their logs. Checks that no node writes a configuration meanwhile. Then resumes or restarts
-  /// them. A leader may still append the eviction of a member that counts as replaced.
+  /// them. A leader may still append the eviction of a member that counts as replaced. It may
+  /// also begin to replace the first voter whose crash it notices.
   void hold_the_majority() {
     auto still = some_of(voters(), random_.between(voters().size() / 2 + 1, voters().size()));
     std::erase_if(still, [this](member_id id) { return !run_.runs(id); });
@@ -155,7 +157,8 @@ public:
         = std::ranges::all_of(still, [this](member_id id) { return run_.keeps_log(id); });
     const auto& past = run_.rules().past(in_force().cluster);
     const bool may_append
-        = std::ranges::any_of(still, [this](member_id id) { return run_.has_namesake(id); });
+        = (off && understudy::detail::has_quick_seats(in_force()))
+          || std::ranges::any_of(still, [this](member_id id) { return run_.has_namesake(id); });
     const auto written = [&] {
       return past.configurations().size() + (may_append ? 0 : past.pending_configurations().size());
     };
