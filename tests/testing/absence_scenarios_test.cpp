@@ -242,7 +242,8 @@ TEST_CASE("a seat does not circle among nodes whose disks are all slow") {
 
 TEST_CASE("a pause of the leader moves no seat of a follower") {
   auto options = durable();
-  options.core.election_timeout_max = 5s; // the leader does not step down
+  options.core.election_timeout_max = 5s;   // the leader does not step down
+  options.membership.presence_every = 50ms; // the listener is back at once
   cluster x{4, options};
   x.drop<request_vote>([](auto&&...) { return true; });
   SUBCASE("its process pauses") {
@@ -335,6 +336,19 @@ TEST_CASE("after a shutdown of all nodes, the last voter to restart still has it
   x.run.run_for(5s);
   CHECK(x.run.leader());
   CHECK_FALSE(x.ever_voted(x.d));
+}
+
+TEST_CASE("L13: a voter that stops without a leader waits for paused members that need its vote") {
+  cluster x{4, durable()};
+  x.run.pause(x.d);
+  x.run.crash(x.c);
+  x.run.pause(x.b);
+  x.run.step_aside(x.a);
+  x.run.run_for(4s);
+  x.run.resume(x.b);
+  x.run.resume(x.d);
+  x.wait([&] { return !x.run.runs(x.a); });
+  CHECK(x.bump(x.b) == 1);
 }
 
 TEST_CASE("with keep_seats, a dead voter keeps its seat until its eviction") {

@@ -134,7 +134,9 @@ TEST_CASE("Z3: a zone whose link to the leader breaks repeatedly waits for its s
 }
 
 TEST_CASE("a claimant that cannot reach the leader is passed over at once") {
-  scripted_cluster x{5, options_for(timing::standard)};
+  auto options = options_for(timing::standard);
+  options.rules.keep_seats = 1; // otherwise its silence alone suffices
+  scripted_cluster x{5, options};
   x.run.cut(x.a, x.d);
   x.run.run_for(2s);
   interval limit = 1s;
