@@ -81,6 +81,14 @@ TEST_CASE("one pause leaves the first limit, and does not count as the latency")
   CHECK(it.window.latency() < 2 * backlog);
 }
 
+TEST_CASE("an idle window forgets its latency") {
+  receiver it{.base = 2s};
+  it.play(2);
+  CHECK(it.window.latency() > 2s);
+  it.window.measure(backlog, it.now + 1s);
+  CHECK(it.window.latency() == 0s);
+}
+
 TEST_CASE("quick refusals do not open the window") {
   receiver it{.cost = 0us};
   CHECK(it.play(5, false) == detail::flow_window::first_limit.items);

@@ -89,10 +89,18 @@ TEST_CASE_FIXTURE(fixture, "a listener without a source forwards, and stops wait
 
 TEST_CASE_FIXTURE(fixture, "a node whose replica is blocked forwards") {
   run.stall(d, place_of::replica, 5s);
+  interval limit = 60ms;
+  SUBCASE("soon, if it writes a snapshot") {
+    run.snapshot_now(d);
+    run.run_for(100ms);
+  }
+  SUBCASE("after a second, if it may be running the query") {
+    limit += 1s;
+  }
   bump(a);
   const auto began = run.now();
   CHECK(count(d) == 1);
-  CHECK(run.now() - began < 60ms);
+  CHECK(run.now() - began < limit);
 }
 
 TEST_CASE_FIXTURE(fixture, "a listener gets no index from a leader that has lost its majority") {

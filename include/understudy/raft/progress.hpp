@@ -188,6 +188,9 @@ public:
   }
 
 private:
+  /// Small messages cause no delay. To hold them back would double the lag of a distant peer.
+  static constexpr detail::flow_window::load least_in_flight{64, std::size_t{64} << 10};
+
   struct batch {
     log_index last;
     std::size_t entries;
@@ -204,7 +207,7 @@ private:
   void forget_in_flight() {
     in_flight_.clear();
     entries_in_flight_ = 0;
-    messages_ = {};
+    messages_ = detail::flow_window{least_in_flight};
   }
 
   generation stream_;
@@ -215,7 +218,7 @@ private:
   bool probing_ = false; ///< a probe is in flight
   std::deque<batch> in_flight_;
   std::size_t entries_in_flight_ = 0;
-  detail::flow_window messages_;
+  detail::flow_window messages_{least_in_flight};
   std::shared_ptr<const snapshot> image_;
   chunk_window chunks_;
 };

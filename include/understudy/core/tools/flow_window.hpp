@@ -37,6 +37,10 @@ public:
   /// The limit for a receiver whose speed is unknown.
   static constexpr load first_limit{64, std::size_t{256} << 10};
 
+  flow_window() = default;
+  /// The limit never falls below `least`.
+  explicit flow_window(load least) : least_{least} {}
+
   /// Returns true if one more item of any size may begin. An empty window always has space.
   [[nodiscard]] bool has_space() const {
     return used_.items < limit().items && used_.bytes < limit().bytes;
@@ -51,11 +55,11 @@ public:
   }
 
   /// Returns the time that a new item will probably take. One late round does not count.
-  [[nodiscard]] interval latency() const { return std::min(known_.last, known_.before_last); }
+  [[nodiscard]] interval latency() const { return std::min(known_.recent, known_.before_recent); }
 
   /// Returns the time of the last round, or of the open round if that is longer.
   [[nodiscard]] interval newest_delay(instant now) const {
-    return std::max(known_.last, round_ ? now - round_->began : interval{0});
+    return std::max(known_.recent, round_ ? now - round_->began : interval{0});
   }
 
   [[nodiscard]] share add(std::size_t bytes) {
@@ -86,6 +90,8 @@ public:
 
   /// Adapts the limit if a round has ended, or is far too slow to wait for its end.
   void measure(interval backlog, instant now) {
+    if (used_.items == 0 && now > known_.measured_at + 4 * backlog) // an old delay may be over
+      known_.recent = known_.before_recent = {};
     if (!round_ || (round_->open > 0 && !is_overdue(*round_, backlog, now)))
       return;
     const auto ended = *round_;
@@ -104,7 +110,9 @@ public:
       shrink(ended.size, took, base + backlog);
     else
       grow(ended.size, took, base + backlog);
-    known_.before_last = std::exchange(known_.last, took);
+    known_.before_recent = std::exchange(known_.recent, took);
+    known_.last = took;
+    known_.measured_at = now;
     known_.last_items = ended.size.items;
   }
 
@@ -130,7 +138,9 @@ private:
     load limit = first_limit;
     std::optional<interval> base = {};
     interval last{0};
-    interval before_last{0};
+    interval recent{0}; ///< `last`, until the window has been idle
+    interval before_recent{0};
+    instant measured_at = {};
     std::size_t last_items = 0;
     int late = 0; ///< rounds in a row
   };
@@ -158,7 +168,7 @@ private:
       return;
     }
     const bool was_full = size.items >= limit().items || size.bytes >= limit().bytes;
-    const auto least = known_.late == 1 && !was_full ? first_limit : load{1, 1};
+    const auto least = (known_.late == 1 || size.items == 1) && !was_full ? first_limit : least_;
     const auto by = ratio(aim, took) * (known_.late == 1 ? 1 : 0.75);
     auto& [items, bytes] = known_.limit;
     items = std::min(items, std::max(least.items, scaled(size.items, by)));
@@ -179,6 +189,7 @@ private:
     bytes = std::max(bytes, scaled(size.bytes, by));
   }
 
+  load least_{1, 1};
   load used_;
   measurements known_;
   std::optional<round> round_;
