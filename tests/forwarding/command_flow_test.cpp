@@ -175,7 +175,7 @@ TEST_CASE("a sender keeps its commands within the queue of its connection") {
 TEST_CASE("the brake acts only for a successor that lags and advances, and only for its limit") {
   detail::successor_brake brake{100ms, 5s};
   instant now{1h};
-  core_view view{.leads = true, .commit = {50}, .peers = {{.id = a, .in_contact = true}}};
+  core_view view{.leads = true, .commit = {50}, .peers = {{.id = a}}};
   std::uint64_t step = 1;
   const auto is_on = [&] {
     view.peers[0].match = view.peers[0].match + step;
@@ -186,15 +186,15 @@ TEST_CASE("the brake acts only for a successor that lags and advances, and only 
   CHECK_FALSE(is_on());
   view.newest = placed(6, {{.id = self, .stopping = true}, {.id = a}}, {}, {self});
   CHECK(is_on());
-  SUBCASE("a silent successor") {
-    view.peers[0].in_contact = false;
+  SUBCASE("a successor whose state machine has stopped") {
+    view.peers[0].unfit = true;
   }
   SUBCASE("a successor that has caught up") {
     view.peers[0].match = view.commit;
   }
   SUBCASE("a successor without progress") {
     step = 0;
-    now += 1s;
+    now += 2s;
   }
   SUBCASE("the limit") {
     now += 5s;

@@ -33,13 +33,13 @@ TEST_CASE("F1 to F4: a burst of large values fills no send queue") {
 }
 
 TEST_CASE("successors with slower disks get their seats in a burst") {
-  burst_run burst{{.capacity = 300}};
+  burst_run burst{{.value_bytes = 2'000, .capacity = 1'000}};
   auto& run = burst.cluster();
   const auto nodes = run.nodes();
   for (std::size_t i = 3; i < 6; ++i)
-    run.set_rates(nodes[i], {.disk_bytes = 5'000'000});
+    run.set_rates(nodes[i], {.disk_bytes = 1'600'000});
   burst.begin();
-  run.run_for(8s);
+  run.run_for(6s);
   for (std::size_t i = 0; i < 3; ++i)
     run.step_aside(nodes[i]);
   REQUIRE(run.run_until([&] { return run.nodes().size() == 3; }, 11s));

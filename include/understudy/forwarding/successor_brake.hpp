@@ -36,11 +36,12 @@ public:
     std::uint64_t progress = 0; // changes when a lagging peer advances
     for (const auto& peer : view.peers)
       if (const auto* who = find(*view.newest.content, peer.id);
-          who && !departs(*who) && peer.in_contact && !peer.unfit && peer.match < earlier_commit_)
+          who && !departs(*who) && !peer.unfit && peer.match < earlier_commit_)
         progress += 1 + peer.match.value + peer.snapshot_bytes;
     if (std::exchange(progress_, progress) != progress)
       advanced_at_ = now;
-    is_on_ = progress > 0 && now - advanced_at_ < 8 * lag_;
+    // The replies of a successor wait for its disk, which may have seconds of pulled entries.
+    is_on_ = progress > 0 && now - advanced_at_ < 20 * lag_;
     next_look_ = now + lag_;
     earlier_commit_ = view.commit;
     if (is_on_ && !until_)
