@@ -182,7 +182,7 @@ public:
     return std::nullopt;
   }
 
-  /// Queues as many waiting commands to be sent as there is space for. Numbers the own commands, of
+  /// Queues as many waiting commands to be sent as there is space for. Numbers its own commands, of
   /// which the session may have `limit` open.
   void number_waiting(std::uint32_t limit, instant now = {}) {
     if (flow_.has_missed(now))
