@@ -90,7 +90,8 @@ public:
 
   /// Adapts the limit if a round has ended, or is far too slow to wait for its end.
   void measure(interval backlog, instant now) {
-    if (used_.items == 0 && now > known_.measured_at + 4 * backlog) // an old delay may be over
+    const bool is_idle = !round_ && used_.items == 0;
+    if (is_idle && now > known_.measured_at + 4 * backlog) // an old delay may be over
       known_.recent = known_.before_recent = {};
     if (!round_ || (round_->open > 0 && !is_overdue(*round_, backlog, now)))
       return;
