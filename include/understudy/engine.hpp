@@ -20,6 +20,8 @@
 #include <understudy/coordination/compiled/queue_client_engine.hpp>
 #include <understudy/coordination/lease_handler_engine.hpp>
 #include <understudy/coordination/singleton_engine.hpp>
+#include <understudy/fanout/feed/compiled/subscribers_engine.hpp>
+#include <understudy/fanout/feed/compiled/topic_feed_engine.hpp>
 #include <understudy/named/bench/bench_engine.hpp>
 #include <understudy/named/compiled/mail_messages_engine.hpp>
 #include <understudy/named/named_client_engine.hpp>
@@ -28,8 +30,6 @@
 #include <understudy/start/node_remains_engine.hpp>
 #include <understudy/start/start_engine.hpp>
 #include <understudy/start/watch_cursor_engine.hpp>
-#include <understudy/subscribing/compiled/subscribers_engine.hpp>
-#include <understudy/subscribing/compiled/topic_feed_engine.hpp>
 #include <understudy/transport/config_options_engine.hpp>
 #include <understudy/transport/tcp_network_engine.hpp>
 #include <understudy/transport/tcp_options_engine.hpp>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/named/host/failure_policy.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/structures/mailboxes/failure_policy.hpp>
 #include <understudy/structures/mailboxes/submission.hpp>
 #include <understudy/testing/releases/hex.hpp>
 

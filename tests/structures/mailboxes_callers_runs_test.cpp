@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/named/calls/name_reader.hpp>
+#include <understudy/named/calls/sender.hpp>
 #include <understudy/structures/combined.hpp>
-#include <understudy/structures/mailboxes/name_reader.hpp>
-#include <understudy/structures/mailboxes/sender.hpp>
 #include <understudy/structures/mailboxes/submission.hpp>
 
 #include <doctest/doctest.h>

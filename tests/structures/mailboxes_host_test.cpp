@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/named/host/host.hpp>
 #include <understudy/recovery/remains.hpp>
-#include <understudy/structures/mailboxes/host.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/structures/mailboxes/host.hpp>
+#include <understudy/named/host/host.hpp>
 
 #include <doctest/doctest.h>
 

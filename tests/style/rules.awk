@@ -25,6 +25,13 @@ function read_room(    i) {
   }
 }
 
+# Returns the subfolder of a header if that has a row, and otherwise its top folder.
+function room_of(path,    parts) {
+  sub(/^(include\/)?understudy\//, "", path)
+  split(path, parts, "/")
+  return ((parts[1] "/" parts[2]) in known) ? parts[1] "/" parts[2] : parts[1]
+}
+
 # --- one file ---
 
 function begin_file() {
@@ -36,9 +43,7 @@ function begin_file() {
   is_public = file ~ /^include\/understudy\//
   is_test = file ~ /^tests\// && is_cpp
   has_once = has_spdx = 0
-  room = file
-  sub(/^include\/understudy\//, "", room)
-  sub(/\/.*/, "", room)
+  room = room_of(file)
   if (is_public && !(room in known))
     complain(1, "the room " room " has no row in tools/cmake/rooms.txt")
   begin_functions()
@@ -83,9 +88,7 @@ function check_include(    target, other) {
     return
   if (room ~ /^(api$|engine)/ && target ~ /_engine\.hpp$/)
     return
-  other = target
-  sub(/^understudy\//, "", other)
-  sub(/\/.*/, "", other)
+  other = room_of(target)
   if (other != room && other != "version.hpp" && !((room, other) in may))
     complain(FNR, "the room " room " does not include " other " (tools/cmake/rooms.txt)")
 }

@@ -56,8 +56,8 @@ foreach(_engine IN ITEMS understudy_compiled_pure understudy_compiled_testing un
     target_link_libraries(${_engine} PRIVATE $<BUILD_INTERFACE:understudy_dev>)
     get_target_property(_headers ${_engine} UNDERSTUDY_HEADERS)
     list(FILTER _headers EXCLUDE REGEX "_engine[.]hpp$|^understudy/engine")
-    list(FILTER _headers EXCLUDE
-      REGEX "^understudy/(${understudy_simulated_modules}|fanout|view)[/.]")
+    list(FILTER _headers EXCLUDE REGEX "^understudy/(${understudy_simulated_modules}|view)[/.]")
+    list(FILTER _headers EXCLUDE REGEX "^understudy/(fanout|following|named/calls|named/host)/")
     understudy_share_code(${_engine} ${_headers})
   endif()
 endforeach()

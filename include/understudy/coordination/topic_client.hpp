@@ -14,8 +14,8 @@
 #include <understudy/api/caller.hpp>
 #include <understudy/api/machine_type_ids.hpp>
 #include <understudy/api/receiver.hpp>
+#include <understudy/fanout/feed/subscribers.hpp>
 #include <understudy/structures/topics.hpp>
-#include <understudy/subscribing/subscribers.hpp>
 
 #include <functional>
 #include <memory>

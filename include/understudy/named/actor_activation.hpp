@@ -7,9 +7,9 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/named/blocking_pool.hpp>
+#include <understudy/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/named/serving_actor.hpp>
-#include <understudy/structures/mailboxes/host_driver.hpp>
 
 #include <atomic>
 #include <cstddef>

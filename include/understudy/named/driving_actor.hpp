@@ -9,7 +9,7 @@
 #include <understudy/api/node_body.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/node_event.hpp>
-#include <understudy/structures/mailboxes/channel.hpp>
+#include <understudy/named/calls/channel.hpp>
 
 #include <chrono>
 #include <functional>

@@ -7,7 +7,7 @@
 #include <understudy/api/member_route.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
-#include <understudy/structures/mailboxes/host_driver.hpp>
+#include <understudy/named/host/host_driver.hpp>
 
 #include <atomic>
 #include <functional>

@@ -8,12 +8,12 @@
 #include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/fresh_seed.hpp>
+#include <understudy/named/calls/name_reader.hpp>
+#include <understudy/named/calls/sender.hpp>
 #include <understudy/named/driving_actor.hpp>
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/observe/events.hpp>
-#include <understudy/structures/mailboxes/name_reader.hpp>
-#include <understudy/structures/mailboxes/sender.hpp>
 
 #include <algorithm>
 #include <chrono>

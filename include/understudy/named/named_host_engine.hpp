@@ -9,8 +9,8 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/named/actor_activation.hpp>
 #include <understudy/named/driving_actor.hpp>
+#include <understudy/named/host/host.hpp>
 #include <understudy/named/named_host.hpp>
-#include <understudy/structures/mailboxes/host.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -5,12 +5,12 @@
 /// Sends the events of one topic to an HTTP caller, as server-sent events.
 
 #include <understudy/api/deferred_call.hpp>
+#include <understudy/fanout/feed/topic_feed.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_parameters.hpp>
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/json/catalog.hpp>
-#include <understudy/subscribing/topic_feed.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,8 +4,8 @@
 /// \file
 /// Runs a host and a sender on one `mailboxes`, without a cluster. The test plays the handlers.
 
-#include <understudy/structures/mailboxes/host.hpp>
-#include <understudy/structures/mailboxes/sender.hpp>
+#include <understudy/named/calls/sender.hpp>
+#include <understudy/named/host/host.hpp>
 
 #include "structures/support/stepped.hpp"
 

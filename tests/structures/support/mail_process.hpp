@@ -5,9 +5,9 @@
 /// Runs the real host, its lease and the real sender in the simulator, as a process with its own
 /// clock that can pause or die. Only the actors are models.
 
+#include <understudy/named/calls/sender.hpp>
+#include <understudy/named/host/host.hpp>
 #include <understudy/structures/contender.hpp>
-#include <understudy/structures/mailboxes/host.hpp>
-#include <understudy/structures/mailboxes/sender.hpp>
 #include <understudy/structures/singleton_runner.hpp>
 #include <understudy/testing/simulator/pace.hpp>
 #include <understudy/testing/simulator/simulated_run.hpp>

@@ -6,7 +6,7 @@
 
 #include <understudy/api/member_route.hpp>
 #include <understudy/named/bench/bench_log.hpp>
-#include <understudy/structures/mailboxes/channel.hpp>
+#include <understudy/named/calls/channel.hpp>
 
 #include <algorithm>
 #include <deque>

@@ -10,9 +10,9 @@
 #include <understudy/named/bench/bench_front.hpp>
 #include <understudy/named/bench/bench_host.hpp>
 #include <understudy/named/bench/bench_system.hpp>
+#include <understudy/named/calls/name_reader.hpp>
+#include <understudy/named/calls/sender.hpp>
 #include <understudy/named/named_host_engine.hpp>
-#include <understudy/structures/mailboxes/name_reader.hpp>
-#include <understudy/structures/mailboxes/sender.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -9,8 +9,8 @@
 #include <understudy/named/actor_activation.hpp>
 #include <understudy/named/bench/bench_driver.hpp>
 #include <understudy/named/bench/bench_options.hpp>
+#include <understudy/named/host/host.hpp>
 #include <understudy/named/named_host.hpp>
-#include <understudy/structures/mailboxes/host.hpp>
 
 #include <atomic>
 #include <cstdint>

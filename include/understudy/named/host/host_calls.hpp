@@ -5,7 +5,7 @@
 /// Checks each reply to a host for a sign that the host cannot continue under its lease.
 
 #include <understudy/core/assert.hpp>
-#include <understudy/structures/mailboxes/host_driver.hpp>
+#include <understudy/named/host/host_driver.hpp>
 
 #include <algorithm>
 #include <cstdint>

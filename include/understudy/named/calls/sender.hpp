@@ -9,9 +9,9 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/named/calls/channel.hpp>
+#include <understudy/named/calls/sender_check.hpp>
 #include <understudy/structures/contender.hpp>
-#include <understudy/structures/mailboxes/channel.hpp>
-#include <understudy/structures/mailboxes/sender_check.hpp>
 
 #include <algorithm>
 #include <bitset>

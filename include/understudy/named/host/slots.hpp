@@ -7,7 +7,7 @@
 /// Under one token a slot is open, then closed, and then returned. It never opens again. Only a
 /// slot without names is returned, so no handler runs in a slot that another host may have.
 
-#include <understudy/structures/mailboxes/host_calls.hpp>
+#include <understudy/named/host/host_calls.hpp>
 
 #include <algorithm>
 #include <array>

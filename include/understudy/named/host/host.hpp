@@ -9,16 +9,16 @@
 /// actor's memory is the stored state whenever it gets a message. A `singleton_runner` keeps the
 /// lease.
 ///
-/// A message passes the parts in host/ in this order: intake, trials or claims, scheduler, results.
+/// A message passes the host's parts in this order: intake, trials or claims, scheduler, results.
 
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/structures/mailboxes/end_reporter.hpp>
-#include <understudy/structures/mailboxes/host/declaration.hpp>
-#include <understudy/structures/mailboxes/host/intake.hpp>
-#include <understudy/structures/mailboxes/host/results.hpp>
-#include <understudy/structures/mailboxes/host/scheduler.hpp>
-#include <understudy/structures/mailboxes/host/trials.hpp>
+#include <understudy/named/host/declaration.hpp>
+#include <understudy/named/host/end_reporter.hpp>
+#include <understudy/named/host/intake.hpp>
+#include <understudy/named/host/results.hpp>
+#include <understudy/named/host/scheduler.hpp>
+#include <understudy/named/host/trials.hpp>
 
 #include <algorithm>
 #include <chrono>

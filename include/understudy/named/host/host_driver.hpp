@@ -4,8 +4,8 @@
 /// \file
 /// Defines the surroundings of a `host`: its actors, its driver and its terms.
 
-#include <understudy/structures/mailboxes/channel.hpp>
-#include <understudy/structures/mailboxes/failure_policy.hpp>
+#include <understudy/named/calls/channel.hpp>
+#include <understudy/named/host/failure_policy.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <chrono>

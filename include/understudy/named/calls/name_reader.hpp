@@ -13,9 +13,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/letter_port.hpp>
+#include <understudy/named/calls/channel.hpp>
+#include <understudy/named/calls/state_queries.hpp>
 #include <understudy/structures/contender.hpp>
-#include <understudy/structures/mailboxes/channel.hpp>
-#include <understudy/structures/mailboxes/state_queries.hpp>
 
 #include <algorithm>
 #include <chrono>

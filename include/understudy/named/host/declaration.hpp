@@ -4,7 +4,7 @@
 /// \file
 /// Declares the layouts of a host's kinds, once for each version of the kinds.
 
-#include <understudy/structures/mailboxes/host_calls.hpp>
+#include <understudy/named/host/host_calls.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <algorithm>

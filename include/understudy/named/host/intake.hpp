@@ -13,9 +13,9 @@
 /// Invariant: a lane is in `gaps_` exactly while it has skipped messages. The host has each
 /// message of its slots up to `seen_`, unless that is in such a gap or counts in `ignored_`.
 
-#include <understudy/structures/mailboxes/host/claims.hpp>
-#include <understudy/structures/mailboxes/host/trials.hpp>
-#include <understudy/structures/mailboxes/host/work_query.hpp>
+#include <understudy/named/host/claims.hpp>
+#include <understudy/named/host/trials.hpp>
+#include <understudy/named/host/work_query.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>

@@ -42,5 +42,5 @@ private:
 } // namespace understudy::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/subscribing/compiled/topic_feed_engine.hpp>
+#include <understudy/fanout/feed/compiled/topic_feed_engine.hpp>
 #endif

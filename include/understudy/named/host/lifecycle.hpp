@@ -7,7 +7,7 @@
 /// Invariants: a name has at most one actor, and that actor has at most one message. An attempt
 /// concludes once. `trials_.open` is the number of names whose attempt `is_on_trial`.
 
-#include <understudy/structures/mailboxes/host/name_table.hpp>
+#include <understudy/named/host/name_table.hpp>
 
 #include <algorithm>
 #include <chrono>

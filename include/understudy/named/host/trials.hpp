@@ -4,7 +4,7 @@
 /// \file
 /// Runs the suspect messages of a host as trials, and logs the trials that have ended other hosts.
 
-#include <understudy/structures/mailboxes/host/lifecycle.hpp>
+#include <understudy/named/host/lifecycle.hpp>
 
 #include <algorithm>
 #include <cstddef>

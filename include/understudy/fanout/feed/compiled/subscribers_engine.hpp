@@ -6,9 +6,9 @@
 
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/fanout/feed/subscribers.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/replica/thrown_by.hpp>
-#include <understudy/subscribing/subscribers.hpp>
 
 #include <functional>
 #include <memory>

@@ -4,7 +4,7 @@
 /// \file
 /// Commits the results of a host in batches, and acts on their verdicts.
 
-#include <understudy/structures/mailboxes/host/lifecycle.hpp>
+#include <understudy/named/host/lifecycle.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,7 +4,7 @@
 /// \file
 /// Defines what a host knows about a name, and the lanes in which its messages wait.
 
-#include <understudy/structures/mailboxes/host/slots.hpp>
+#include <understudy/named/host/slots.hpp>
 
 #include <array>
 #include <chrono>

@@ -10,8 +10,8 @@
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/shared_for.hpp>
+#include <understudy/fanout/feed/topic_feed.hpp>
 #include <understudy/fanout/topic_reader.hpp>
-#include <understudy/subscribing/topic_feed.hpp>
 #include <understudy/wire/members.hpp>
 
 #include <atomic>

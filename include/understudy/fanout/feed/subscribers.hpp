@@ -7,7 +7,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/core/seam.hpp>
-#include <understudy/subscribing/topic_feed.hpp>
+#include <understudy/fanout/feed/topic_feed.hpp>
 
 #include <functional>
 #include <memory>
@@ -39,5 +39,5 @@ UNDERSTUDY_SEAM caf::actor subscribe_actor(subscription_order what, caf::actor_s
 } // namespace understudy::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/subscribing/compiled/subscribers_engine.hpp>
+#include <understudy/fanout/feed/compiled/subscribers_engine.hpp>
 #endif

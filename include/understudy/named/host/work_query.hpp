@@ -6,7 +6,7 @@
 ///
 /// During an update, a host on a client can be newer than that node.
 
-#include <understudy/structures/mailboxes/host_calls.hpp>
+#include <understudy/named/host/host_calls.hpp>
 
 #include <chrono>
 #include <cstdint>

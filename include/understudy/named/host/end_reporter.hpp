@@ -7,7 +7,7 @@
 /// The leader's verdict counts. That of another node counts only if the leader has no host.
 
 #include <understudy/core/node_event.hpp>
-#include <understudy/structures/mailboxes/channel.hpp>
+#include <understudy/named/calls/channel.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,8 +4,8 @@
 /// \file
 /// Decides whether a sender may use its types of a kind.
 
+#include <understudy/named/calls/channel.hpp>
 #include <understudy/structures/contender.hpp>
-#include <understudy/structures/mailboxes/channel.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <chrono>

@@ -11,7 +11,7 @@
 ///
 /// Invariant: a handler begins only under a held lease and in an open slot.
 
-#include <understudy/structures/mailboxes/host/claims.hpp>
+#include <understudy/named/host/claims.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>
