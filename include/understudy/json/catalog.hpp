@@ -36,6 +36,7 @@ struct catalog_entry {
   expected<void> (*check)(const bytes& message) = nullptr;
   understudy::detail::state_answerer answer = nullptr;     ///< set for a query of a kind
   const understudy::detail::kind_outline* types = nullptr; ///< set for a message
+  understudy::detail::command_opener open = nullptr;       ///< set for a command with parts
 
   /// Returns true for a message or a query of a kind.
   [[nodiscard]] bool needs_actor() const { return is == sort::message || answer; }

@@ -40,6 +40,7 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
     made.since = std::max(common.since, row.since);
     made.fields = row.fields(shown);
     made.reply = row.reply ? row.reply(shown) : nullptr;
+    made.open = row.open;
     made.structure = structure_of(*row.type);
     made.for_operators = suits_operators(made.structure, name);
     to.push_back(std::move(made));

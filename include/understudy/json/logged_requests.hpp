@@ -5,8 +5,8 @@
 /// Names the command of a log entry, and the messages and commands that it carries.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/command_part.hpp>
 #include <understudy/json/catalog.hpp>
-#include <understudy/json/logged_mail.hpp>
 #include <understudy/json/mail_json.hpp>
 #include <understudy/wire/members.hpp>
 
@@ -57,6 +57,9 @@ public:
   }
 
 private:
+  using command_part = understudy::detail::command_part;
+  using sort = command_part::sort;
+
   [[nodiscard]] static const catalog_entry* type_of(const bytes& request, std::uint16_t member,
                                                     const std::vector<catalog_entry>& among) {
     const auto parts = wire::split_request(request.view());
@@ -74,95 +77,53 @@ private:
     return bytes_field("fields_bytes", to_base64(request.text()));
   }
 
-  /// Returns an empty request if the bytes are unreadable.
-  template <class Request> [[nodiscard]] static Request decoded(const bytes& request) {
-    const auto parts = wire::split_request(request.view()).value_or(wire::request_parts{});
-    return wire::decode<Request>(parts.body).value_or(Request{});
-  }
-
   void add_command(const bytes& command, const std::string& sender) {
     const auto part = wire::split_address(command);
     const auto* type = type_of(part.body, part.member, all_.requests);
     logged_request whole{.name = type ? type->alias() : name_of_(command),
                          .sender = sender,
+                         .is_routine
+                         = type && type->structure == "mailboxes" && !type->for_operators,
                          .fields = std::bind_front(fields_of, type, part.body)};
     const auto before = found_.size();
-    if (type && type->structure == "mailboxes") {
-      whole.is_routine = !type->for_operators;
-      open_mail(whole, part.body);
-    }
+    if (type && type->open)
+      for (const auto& one : type->open(part.body))
+        add_part(whole, one);
     if (found_.size() == before)
       found_.push_back(std::move(whole));
   }
 
-  /// Adds the contents of a command of `mailboxes`, or names its actor.
-  void open_mail(logged_request& whole, const bytes& body) {
-    namespace mail = logged_mail;
-    if (whole.is_called("letter")) {
-      add_letter(decoded<mail::letter>(body), whole.sender);
-    } else if (whole.is_called("send") || whole.is_called("send_keyed")) {
-      const auto batch = whole.is_called("send") ? decoded<mail::send>(body)
-                                                 : decoded<mail::send_keyed>(body).batch;
-      for (const auto& one : batch.items)
-        add_letter(one.what, whole.sender);
-    } else if (whole.is_called("erase_names")) {
-      const auto what = decoded<mail::erase_names>(body);
-      whole.actor = what.kind + (what.kind.empty() ? "" : "/") + what.name;
-      whole.actor_is_prefix = what.is_prefix;
-    } else if (whole.is_called("finish")) {
-      add_results<mail::result>(body);
-    } else if (whole.is_called("finish_timed")) {
-      add_results<mail::timed_result>(body);
-    } else if (whole.is_called("finish_submitting") && whole.sender.empty()) {
-      add_results<mail::submitting_result>(body);
+  /// A carried command cannot carry further commands, which bounds the recursion.
+  void add_part(logged_request& whole, const command_part& one) {
+    const auto* kind = all_.kind_of(one.actor);
+    if (one.is == sort::message) {
+      const auto* type = kind ? type_of(one.body, {}, kind->requests) : nullptr;
+      found_.push_back({.name = type ? type->name : "message",
+                        .actor = one.actor,
+                        .sender = one.sender.empty() ? whole.sender : one.sender,
+                        .fields = std::bind_front(fields_of, type, one.body)});
+    } else if (one.is == sort::command) {
+      if (whole.sender.empty() && !one.sender.empty())
+        add_command(one.body, one.sender);
+    } else if (one.is == sort::name || one.is == sort::prefix) {
+      whole.actor = one.actor;
+      whole.actor_is_prefix = one.is == sort::prefix;
+    } else {
+      found_.push_back({.name = "result",
+                        .actor = one.actor,
+                        .fields = std::bind_front(result_fields, kind, one)});
     }
   }
 
-  void add_letter(const logged_mail::letter& what, const std::string& sender) {
-    const auto* kind = all_.kind_of(what.to);
-    const auto* type = kind ? type_of(what.body.data, {}, kind->requests) : nullptr;
-    found_.push_back({.name = type ? type->name : "message",
-                      .actor = what.to,
-                      .sender = sender,
-                      .fields = std::bind_front(fields_of, type, what.body.data)});
-  }
-
-  template <class Result> void add_results(const bytes& body) {
-    for (const auto& one : decoded<std::vector<Result>>(body))
-      add_result(one);
-  }
-
-  void add_result(const logged_mail::submitting_result& r) {
-    for (const auto& one : r.carried())
-      add_command(one, r.timed.plain.actor);
-    add_result(r.timed);
-  }
-
-  void add_result(const logged_mail::timed_result& r) {
-    add_result(r.plain);
-    for (const auto& one : r.timers)
-      if (one.body)
-        add_letter({r.plain.actor, *one.body}, r.plain.actor);
-  }
-
-  void add_result(const logged_mail::result& r) {
-    found_.push_back({.name = "result",
-                      .actor = r.actor,
-                      .fields = std::bind_front(result_fields, all_.kind_of(r.actor), r)});
-    for (const auto& one : r.letters)
-      add_letter(one, r.actor);
-  }
-
   [[nodiscard]] static std::string result_fields(const catalog::kind* kind,
-                                                 const logged_mail::result& r) {
-    using enum logged_mail::ending;
+                                                 const command_part& of) {
     std::string all;
-    if (r.how != handled)
-      all = bytes_field(r.how == refused ? "refused" : "failed", r.reply.text());
-    else if (r.erases)
+    if (of.is == sort::refused || of.is == sort::failed)
+      all = bytes_field(of.is == sort::refused ? "refused" : "failed", of.body.text());
+    else if (of.is == sort::erased)
       all = "\"erased\":true";
-    else if (r.state)
-      all = state_json(kind, r.state->data);
+    else if (of.is == sort::stored)
+      all = state_json(kind, of.body);
     return "\"fields\":{" + all + '}';
   }
 

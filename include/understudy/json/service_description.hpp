@@ -10,6 +10,7 @@
 ///
 /// docs/developing/json.md is the manual.
 
+#include <understudy/core/command_part.hpp>
 #include <understudy/core/letter_port.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
@@ -41,12 +42,23 @@ struct request_row {
   std::uint32_t since = 1;
   type_describer fields = nullptr;
   type_describer reply = nullptr; ///< null: a message without a reply
+  command_opener open = nullptr;  ///< null: the history shows the request as a whole
 };
+
+template <class C> [[nodiscard]] command_parts open_command(const bytes& encoded) {
+  command_parts found;
+  if (const auto request = wire::split_request(encoded.view()))
+    if (const auto what = wire::decode<C>(request->body))
+      add_parts(found, *what);
+  return found;
+}
 
 template <class R> consteval request_row request_row_of() {
   request_row row{&typeid(R), since_of<R>, describe_initial<R>};
   if constexpr (requires { requires !std::is_void_v<typename R::reply>; })
     row.reply = describe_initial<typename R::reply>;
+  if constexpr (requires(command_parts& to, const R& what) { add_parts(to, what); })
+    row.open = open_command<R>;
   return row;
 }
 

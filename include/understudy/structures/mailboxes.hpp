@@ -12,6 +12,7 @@
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/combined/carrier.hpp>
 #include <understudy/structures/mailboxes/caller_requests.hpp>
+#include <understudy/structures/mailboxes/history.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>

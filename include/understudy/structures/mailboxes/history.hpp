@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Lists the messages, results and carried commands in the commands of `mailboxes`.
+
+#include <understudy/core/command_part.hpp>
+#include <understudy/structures/combined/command_group.hpp>
+#include <understudy/structures/mailboxes/caller_requests.hpp>
+#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/name_requests.hpp>
+
+#include <concepts>
+#include <string>
+
+namespace understudy::detail {
+
+inline void add_parts(command_parts& to, const structures::mail::letter& what,
+                      const std::string& sender = {}) {
+  to.push_back({command_part::sort::message, what.to, what.body.data, sender});
+}
+
+inline void add_parts(command_parts& to, const structures::mail::send& what) {
+  for (const auto& one : what.items)
+    add_parts(to, one.what);
+}
+
+inline void add_parts(command_parts& to, const structures::mail::send_keyed& what) {
+  add_parts(to, what.batch);
+}
+
+inline void add_parts(command_parts& to, const structures::mail::erase_names& what) {
+  to.push_back({what.is_prefix ? command_part::sort::prefix : command_part::sort::name,
+                what.kind + (what.kind.empty() ? "" : "/") + what.name});
+}
+
+inline void add_parts(command_parts& to, const structures::mail::result& what) {
+  using structures::mail::ending;
+  using sort = command_part::sort;
+  if (what.how != ending::handled)
+    to.push_back(
+        {what.how == ending::refused ? sort::refused : sort::failed, what.of.name, what.reply});
+  else if (what.erases || !what.state)
+    to.push_back({what.erases ? sort::erased : sort::unchanged, what.of.name});
+  else
+    to.push_back({sort::stored, what.of.name, what.state->data});
+  for (const auto& one : what.letters)
+    add_parts(to, one, what.of.name);
+}
+
+inline void add_parts(command_parts& to, const structures::mail::timed_result& what) {
+  if (!what.command.empty())
+    for (const auto& one : command_group::split(what.command))
+      to.push_back({command_part::sort::command, {}, one, what.of.name});
+  add_parts(to, static_cast<const structures::mail::result&>(what));
+  for (const auto& one : what.timers)
+    if (one.body)
+      to.push_back({command_part::sort::message, what.of.name, one.body->data, what.of.name});
+}
+
+template <class Finish>
+  requires std::derived_from<typename decltype(Finish::results)::value_type,
+                             structures::mail::result>
+void add_parts(command_parts& to, const Finish& what) {
+  for (const auto& one : what.results)
+    add_parts(to, one);
+}
+
+} // namespace understudy::detail
