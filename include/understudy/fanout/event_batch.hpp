@@ -8,6 +8,8 @@
 #include <understudy/core/time.hpp>
 #include <understudy/fanout/fetch_events.hpp>
 
+#include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -31,14 +33,23 @@ struct event_batch {
   topic_cursor next = {};
   failure interrupted = {}; ///< the node receives no events at present
   failure ended = {};       ///< set in the last batch
-  std::string topic = {};
+  std::string topic = {};   ///< the first topic
+  /// With `further_topics`, the position of each event's topic. 0 stands for the first topic.
+  std::vector<std::uint8_t> places = {};
 };
 
+/// The cursor of a subscription from now that has not begun. A subscription after it begins now.
+inline constexpr topic_cursor cursor_of_now{{UINT64_MAX}};
+
 struct subscription_terms {
+  static constexpr std::size_t topics_max = 32;
+
   fetch_events::want start = {};
   interval progress{0}; ///< time after which an idle subscriber gets an empty batch; 0: never
   /// Returns true if the subscriber is ready for its next batch. It must not call the reader.
   std::function<bool(event_batch)> take = {};
+  /// They begin as `start` does. The events of all topics arrive in the order of their numbers.
+  std::vector<std::string> further_topics = {};
 };
 
 } // namespace understudy::detail

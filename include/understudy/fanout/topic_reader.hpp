@@ -4,13 +4,22 @@
 /// \file
 /// Serves all subscribers that one node or client has for one `topics`.
 ///
-/// A subscriber is a cursor. It takes its next batch from the tail of its topic, or else from a
-/// read that all subscribers with this cursor share. A subscriber that has all events is parked
-/// until the poll names its topic.
+/// A subscriber has a cursor in each of its topics. It takes its next events from the tail of that
+/// topic, or else from a read that all subscribers with this cursor share. Any change for a
+/// subscriber only queues it. `serve` then derives the next step, so a needless call is harmless.
+///
+/// Invariants:
+/// - A topic exists exactly while it has members, and each member has one source in it.
+/// - A current topic has a tail, with all its events up to `known_`.
+/// - A confirmed cursor never falls, and passes only the events that its subscriber has received.
+/// - A busy subscriber receives no batch, and holds no page.
 
+#include <understudy/core/assert.hpp>
+#include <understudy/fanout/batch_merger.hpp>
 #include <understudy/fanout/event_batch.hpp>
 #include <understudy/fanout/event_tail.hpp>
-#include <understudy/fanout/news_poll.hpp>
+#include <understudy/following/log_follower.hpp>
+#include <understudy/wire/request.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -34,62 +43,69 @@ class topic_reader {
 public:
   static constexpr std::size_t subscribers_max = 100'000;
 
-  explicit topic_reader(fetch_driver& driver) : driver_{driver} {}
+  explicit topic_reader(call_driver& driver) : driver_{driver} {}
   topic_reader(const topic_reader&) = delete;
   topic_reader& operator=(const topic_reader&) = delete;
 
-  /// `id` must be new.
+  /// `id` must be new, and the topics must differ.
   void add(ticket id, subscription_terms terms) {
-    const auto size = terms.start.topic.size();
-    auto& in = topics_[terms.start.topic];
-    auto& one = all_.emplace(id, subscriber{id, std::move(terms), &in}).first->second;
-    in.members.emplace(id, &one);
-    ready_.push_back(id);
-    if (size == 0 || size > topic_name_bytes_max)
-      end(id, {errc::rejected, "the topic's name has " + std::to_string(size)
-                                   + " bytes, but must have 1 to "
-                                   + std::to_string(topic_name_bytes_max)});
-    else if (all_.size() > subscribers_max)
+    UNDERSTUDY_ASSERT(!all_.contains(id), "each subscriber has its own id");
+    if (terms.start.after == cursor_of_now)
+      terms.start = {terms.start.topic};
+    auto& one = all_.emplace(id, subscriber{id, std::move(terms)}).first->second;
+    queued_.push_back(id);
+    join(one, one.terms.start.topic);
+    if (const auto count = one.terms.further_topics.size() + 1;
+        count > subscription_terms::topics_max)
+      return end(id, {errc::rejected, "the subscription has " + std::to_string(count)
+                                          + " topics, but may have "
+                                          + std::to_string(subscription_terms::topics_max)});
+    for (const auto& name : one.terms.further_topics)
+      join(one, name);
+    if (all_.size() > subscribers_max)
       end(id, {errc::overloaded,
                "this process has " + std::to_string(subscribers_max) + " subscriptions"});
   }
 
   /// Reports that a subscriber is done with its batch.
   void resume(ticket id) {
-    if (auto* one = find(id); one && one->is == phase::busy)
-      make_ready(*one);
+    if (const auto one = all_.find(id);
+        one != all_.end() && std::exchange(one->second.is_busy, false))
+      queued_.push_back(id);
   }
 
   /// Makes the next batch of a subscriber its last batch.
   void end(ticket id, const failure& why) {
-    if (auto* one = find(id); one && one->ended.code == errc::none) {
-      one->ended = why;
-      wake(*one);
+    if (const auto one = all_.find(id); one != all_.end() && one->second.ended.code == errc::none) {
+      one->second.ended = why;
+      queued_.push_back(id);
     }
   }
 
   /// Ends a subscription without a last batch.
   void remove(ticket id) {
-    auto gone = all_.extract(id);
+    const auto gone = all_.extract(id);
     if (!gone)
       return;
-    const auto& one = gone.mapped();
-    idle_.erase({one.reports_at, id});
-    one.in->members.erase(id);
-    if (one.in->members.empty())
-      topics_.erase(one.terms.start.topic);
+    idle_.erase({gone.mapped().reports_at, id});
+    for (const auto& from : gone.mapped().sources) {
+      from.in->second.members.erase(id);
+      if (from.in->second.members.empty())
+        topics_.erase(from.in);
+    }
+    UNDERSTUDY_ASSERT(all_.empty() == topics_.empty(), "only a topic with members exists");
   }
 
   [[nodiscard]] instant step(instant now) {
     while (!idle_.empty() && idle_.begin()->first <= now)
-      wake(all_.at(idle_.extract(idle_.begin()).value().second));
-    while (!ready_.empty())
-      for (const auto id : std::exchange(ready_, {}))
-        if (auto* one = find(id))
-          serve(*one, now);
+      queued_.push_back(idle_.extract(idle_.begin()).value().second);
+    while (!queued_.empty())
+      for (const auto id : std::exchange(queued_, {}))
+        if (const auto one = all_.find(id); one != all_.end() && !one->second.is_busy)
+          serve(one->second, now);
     if (now >= ages_at_ || fresh_bytes_ > fresh_bytes_max)
       age_tails(now);
-    return std::min({send(local_, now), send(checked_, now), poll_.step(!all_.empty(), now),
+    return std::min({send(local_, now), send(checked_, now), poll(now),
                      filled_.empty() ? instant::max() : ages_at_,
                      idle_.empty() ? instant::max() : idle_.begin()->first});
   }
@@ -101,24 +117,29 @@ private:
   static constexpr interval age_period = std::chrono::seconds{1};
   static constexpr std::size_t fresh_bytes_max = 8 << 20;
 
-  enum class phase : std::uint8_t { ready, reading, parked, busy };
-  struct topic;
+  struct topic {
+    std::set<ticket> members = {};
+    std::optional<event_tail> tail = {};
+    bool is_current = false;
+  };
+
+  /// The position of one subscriber in one topic.
+  struct source {
+    std::map<std::string, topic>::iterator in;
+    std::optional<topic_cursor> after;
+    bool is_confirmed = false;                  ///< a read has accepted the cursor
+    std::shared_ptr<event_tail> page = nullptr; ///< of a read whose events the tail lacks
+  };
 
   struct subscriber {
     ticket id;
-    subscription_terms terms; ///< `start.after` is the cursor
-    topic* in;
-    phase is = phase::ready;
-    bool has_begun = false; ///< a read has confirmed the cursor
-    bool knows_interruption = false;
-    instant reports_at = instant::max(); ///< of the next batch that only reports progress
+    subscription_terms terms;
+    std::vector<source> sources = {};
+    bool is_busy = false;
+    bool has_begun = false; ///< it has received the batch that confirms the subscription
+    instant reports_at = instant::max();     ///< of the next batch that only reports progress
+    instant interrupted_at = instant::min(); ///< the start of the last doubt that it has received
     failure ended = {};
-  };
-
-  struct topic {
-    std::map<ticket, subscriber*> members = {};
-    std::optional<event_tail> tail = {};
-    bool is_current = false; ///< the tail has all events up to the position of the poll
   };
 
   /// Reads of one consistency. It has one open query at a time.
@@ -126,87 +147,115 @@ private:
     consistency how;
     std::map<want, std::set<ticket>> waiting = {};
     want last = {}; ///< the next query continues after it, so that all reads take turns
-    instant resumes = instant::min();
+    call_pause pause = {};
+    bool is_open = false;
   };
 
   // -- subscribers --------------------------------------------------------------------------------
 
-  [[nodiscard]] subscriber* find(ticket id) {
-    const auto found = all_.find(id);
-    return found == all_.end() ? nullptr : &found->second;
-  }
-
-  void make_ready(subscriber& one) {
-    one.is = phase::ready;
-    ready_.push_back(one.id);
-  }
-
-  void wake(subscriber& one) {
-    if (one.is == phase::parked || one.is == phase::reading)
-      make_ready(one);
+  void join(subscriber& one, const std::string& name) {
+    const auto in = topics_.try_emplace(name).first;
+    const bool is_new = in->second.members.insert(one.id).second;
+    UNDERSTUDY_ASSERT(is_new, "a subscriber has one source in a topic");
+    one.sources.push_back({in, one.terms.start.after});
+    if (name.empty() || name.size() > topic_name_bytes_max)
+      end(one.id, {errc::rejected, "the topic's name has " + std::to_string(name.size())
+                                       + " bytes, but must have 1 to "
+                                       + std::to_string(topic_name_bytes_max)});
   }
 
   void serve(subscriber& one, instant now) {
-    auto& after = one.terms.start.after;
-    auto& tail = one.in->tail;
-    const bool has_tail = one.has_begun && tail && after->cluster == poll_.known()->cluster
-                          && tail->covers(after->number);
-    if (has_tail) {
-      catch_up(*one.in);
-      if (auto events = tail->batch_after(after->number); !events)
-        after->number = std::max(after->number, tail->through());
-      else if (one.ended.code == errc::none)
-        return deliver(one, *tail, std::move(events), now);
-    }
-    if (one.ended.code != errc::none) {
-      report(one, &event_batch::ended, one.ended, now);
+    auto batch = next_batch(one);
+    const bool has_events = batch && batch->events;
+    const bool ends = one.ended.code != errc::none;
+    const bool has_moved = batch && !(ends && has_events) && advance(one, batch->through);
+    const auto* doubt = log_.doubt_at(now);
+    if (ends) {
+      hand_over(one, {.ended = one.ended}, now);
       remove(one.id);
-    } else if (poll_.interruption().code != errc::none && !one.knows_interruption) {
-      one.knows_interruption = true;
-      report(one, &event_batch::interrupted, poll_.interruption(), now);
-    } else if (!has_tail || !one.in->is_current) {
-      one.is = phase::reading;
-      local_.waiting[one.terms.start].insert(one.id);
-    } else if (now >= one.reports_at) {
-      deliver(one, *tail, nullptr, now);
+    } else if (!has_events && doubt && doubt->is_interruption()
+               && one.interrupted_at != doubt->since) {
+      one.interrupted_at = doubt->since;
+      hand_over(
+          one, {.interrupted = {doubt->why.code, doubt->why.detail + ", so it receives no events"}},
+          now);
+    } else if (batch && (has_events || !one.has_begun || now >= one.reports_at)) {
+      one.has_begun = true;
+      hand_over(one, {.events = std::move(batch->events), .places = std::move(batch->places)}, now);
+    } else if (has_moved) {
+      queued_.push_back(one.id);
     } else {
-      one.is = phase::parked;
+      for (const auto& from : one.sources)
+        if (!events_for(from))
+          local_.waiting[want_of(one, from)].insert(one.id);
     }
   }
 
-  void deliver(subscriber& one, const event_tail& from, std::shared_ptr<const shared_events> events,
-               instant now) {
-    auto& after = *one.terms.start.after;
-    after.number = std::max(after.number, from.end_of(events.get()));
-    if (!events)
-      events = no_events_;
-    hand_over(one, {std::move(events), after}, now);
+  /// Returns the events after a cursor, or null if they need a read.
+  [[nodiscard]] event_tail* events_for(const source& from) const {
+    auto& of = from.in->second;
+    catch_up(of);
+    const bool has_tail = from.is_confirmed && of.tail && from.after->cluster == known_->cluster
+                          && of.tail->covers(from.after->number)
+                          && (of.is_current || of.tail->through() > from.after->number);
+    return has_tail ? &*of.tail : from.page.get();
   }
 
-  void report(subscriber& one, failure event_batch::* field, const failure& why, instant now) {
-    event_batch batch{no_events_, one.terms.start.after.value_or(topic_cursor{})};
-    batch.*field = why;
-    hand_over(one, std::move(batch), now);
+  /// Returns the events up to the number that all sources have reached; none if one needs a read.
+  [[nodiscard]] std::optional<merged_events> next_batch(const subscriber& one) const {
+    batch_merger all{one.sources.size()};
+    for (const auto& from : one.sources) {
+      auto* events = events_for(from);
+      if (!events)
+        return std::nullopt;
+      all.add(*events, from.after->number);
+    }
+    return all.take();
   }
 
-  void hand_over(subscriber& one, event_batch batch, instant now) {
+  /// Returns true if a cursor has moved, or a page is used up.
+  static bool advance(subscriber& one, event_number through) {
+    bool has_moved = false;
+    for (auto& from : one.sources) {
+      auto& number = from.after->number;
+      has_moved = std::exchange(number, std::max(number, through)) < through || has_moved;
+      if (from.page && from.page->through() <= number) {
+        from.page = nullptr;
+        has_moved = true;
+      }
+    }
+    return has_moved;
+  }
+
+  void hand_over(subscriber& one, event_batch&& batch, instant now) {
+    UNDERSTUDY_ASSERT(!one.is_busy, "a subscriber has one batch at a time");
     if (one.terms.progress > interval{0}) {
       idle_.erase({one.reports_at, one.id});
       one.reports_at = end_of_wait(now, one.terms.progress);
       idle_.emplace(one.reports_at, one.id);
     }
-    one.is = phase::busy;
+    const auto unread
+        = one.terms.start.origin == topic_origin::now ? cursor_of_now : topic_cursor{};
+    batch.next = one.sources.front().after.value_or(unread);
+    for (auto& from : one.sources) {
+      batch.next = std::min(batch.next, from.after.value_or(unread));
+      from.page = nullptr;
+    }
+    if (!batch.events)
+      batch.events = no_events_;
     batch.topic = one.terms.start.topic;
-    if (one.terms.take(std::move(batch)))
-      make_ready(one);
+    one.is_busy = !one.terms.take(std::move(batch));
+    if (!one.is_busy)
+      queued_.push_back(one.id);
   }
 
   // -- tails --------------------------------------------------------------------------------------
 
   /// The poll touches only the topics with news. Any other tail follows it when it is used.
   void catch_up(topic& of) const {
+    UNDERSTUDY_ASSERT(!of.is_current || (of.tail && known_), "a current topic has a tail");
     if (of.is_current)
-      of.tail->extend_to(poll_.known()->number);
+      of.tail->extend_to(known_->number);
   }
 
   void append(const std::string& name, topic& to, const topic_page<bytes>& page) {
@@ -226,11 +275,30 @@ private:
 
   // -- the poll -----------------------------------------------------------------------------------
 
+  [[nodiscard]] static bytes encoded(const fetch_events& what) {
+    return wire::encode_request(fetch_events::tag, what, 1);
+  }
+
+  /// Returns the time of the next attempt.
+  [[nodiscard]] instant poll(instant now) {
+    if (all_.empty())
+      return instant::max();
+    const auto then = [this](const expected<fetch_events::reply>& got, log_index, instant) {
+      const bool is_wanted = got && on_news(*got);
+      known_ = got ? got->newest : known_;
+      return is_wanted;
+    };
+    if (log_.is_free(now))
+      log_.poll<fetch_events>(encoded({.news_after = known_}), then);
+    return log_.wake_time(now);
+  }
+
+  /// Returns true if any of the news are wanted.
   bool on_news(const fetch_events::reply& got) {
     if (!got.changed) {
       for (auto& [name, one] : topics_) {
         on_change(name, one, nullptr);
-        if (one.tail && got.newest.cluster != poll_.known()->cluster)
+        if (one.tail && got.newest.cluster != known_->cluster)
           one.tail.reset();
       }
       return true;
@@ -246,6 +314,7 @@ private:
 
   /// `page` has the first events after the position of the poll, or is null.
   void on_change(const std::string& name, topic& of, const topic_page<bytes>* page) {
+    queued_.insert(queued_.end(), of.members.begin(), of.members.end());
     if (!of.is_current)
       return;
     catch_up(of);
@@ -253,104 +322,116 @@ private:
     of.is_current = has_events && !page->has_more;
     if (has_events)
       append(name, of, *page);
-    for (const auto& [id, one] : of.members)
-      if (one->is == phase::parked)
-        make_ready(*one);
   }
 
-  void on_failure(const failure& why) {
+  void on_end(const failure& why) {
     for (const auto& [name, of] : topics_)
-      for (const auto& [id, one] : of.members) {
-        one->knows_interruption = false;
-        fetch_driver::is_final(why.code) ? end(id, why) : wake(*one);
-      }
+      for (const auto id : of.members)
+        end(id, why);
+  }
+
+  void on_interruption() {
+    for (const auto& [name, of] : topics_)
+      queued_.insert(queued_.end(), of.members.begin(), of.members.end());
   }
 
   // -- reads --------------------------------------------------------------------------------------
 
   /// Returns the time of the next attempt.
   [[nodiscard]] instant send(lane& by, instant now) {
-    if (by.waiting.empty() || !poll_.known())
+    if (by.waiting.empty() || by.is_open || log_.index() == log_index{})
       return instant::max();
-    if (now < by.resumes)
-      return by.resumes;
+    if (!by.pause.is_over(now))
+      return by.pause.wake_time(now);
     auto next = by.waiting.upper_bound(by.last);
     fetch_events asked;
     while (asked.wanted.size() < std::min(by.waiting.size(), fetch_events::wanted_max)) {
       next = next == by.waiting.end() ? by.waiting.begin() : next;
       asked.wanted.push_back(next++->first);
     }
-    driver_.fetch(asked, by.how, poll_.index(),
-                  std::bind_front(&topic_reader::on_pages, this, std::ref(by), asked.wanted));
-    return by.resumes = instant::max();
+    by.is_open = true;
+    driver_.call(query{encoded(asked), by.how, log_.index()}, log_follower::read_limit,
+                 std::bind_front(&topic_reader::on_pages, this, std::ref(by), asked.wanted));
+    return instant::max();
   }
 
-  void on_pages(lane& by, const std::vector<want>& sent, const expected<fetch_events::reply>& got,
-                log_index, instant now) {
-    by.resumes = got ? now : now + fetch_driver::retry_pause;
+  [[nodiscard]] static want want_of(const subscriber& one, const source& from) {
+    return {from.in->first, from.after, from.after ? topic_origin::now : one.terms.start.origin};
+  }
+
+  void on_pages(lane& by, const std::vector<want>& sent, const expected<reply>& result,
+                instant now) {
+    const auto got = result.map(&reply::body).and_then(decode_reply<fetch_events>);
+    by.is_open = false;
+    by.pause.on_result(got ? errc::none : got.error().code, now);
     for (std::size_t i = 0; i < sent.size() && (!got || i < got->pages.size()); ++i) {
       by.last = sent[i];
-      const auto readers = take_readers(by, sent[i]);
-      if (got && !readers.empty())
-        on_page(by, sent[i], readers, got->pages[i], got->newest, now);
+      const auto readers = by.waiting.extract(sent[i]);
+      UNDERSTUDY_ASSERT(readers, "a read stays in its lane until its result");
+      if (got)
+        on_page(by, sent[i], readers.mapped(), got->pages[i], got->newest);
       else
-        for (auto* one : readers)
-          fetch_driver::is_final(got.error().code) ? end(one->id, got.error()) : wake(*one);
+        for (const auto id : readers.mapped())
+          log_.is_final(got.error().code) ? end(id, got.error()) : queued_.push_back(id);
     }
   }
 
-  /// Leaves out the subscribers that were woken during the read, and have moved or ended since.
-  [[nodiscard]] std::vector<subscriber*> take_readers(lane& from, const want& of) {
-    std::vector<subscriber*> found;
-    for (const auto taken = from.waiting.extract(of); const auto id : taken.mapped())
-      if (auto* one = find(id); one && one->is == phase::reading && one->terms.start == of)
-        found.push_back(one);
-    return found;
+  /// Calls `use(subscriber, source)` for the readers that still wait for this read.
+  template <class Use>
+  void for_each_reader(const std::set<ticket>& readers, const want& sent, Use use) {
+    for (const auto id : readers)
+      if (const auto one = all_.find(id); one != all_.end() && !one->second.is_busy)
+        for (auto& from : one->second.sources)
+          if (from.after == sent.after && from.in->first == sent.topic)
+            use(one->second, from);
   }
 
   /// A new cursor can be ahead of this node. Only the leader can tell whether it exists.
-  void on_page(const lane& by, const want& sent, const std::vector<subscriber*>& readers,
-               const topic_page<bytes>& page, const topic_cursor& newest, instant now) {
+  void on_page(const lane& by, const want& sent, const std::set<ticket>& readers,
+               const topic_page<bytes>& page, const topic_cursor& newest) {
     const auto base = sent.after            ? sent.after->number
                       : page.events.empty() ? page.next.number
                                             : page.events.front().number.previous();
     const bool is_ahead = base > newest.number;
-    event_tail own{base};
-    auto* from = page.history_lost || is_ahead ? nullptr : merge(sent.topic, base, page);
-    if (!from)
-      (from = &own)->append(page);
-    for (auto* one : readers) {
-      if (page.history_lost || (is_ahead && &by == &checked_)) {
-        end(one->id, loss(sent.topic, page.next, newest));
-      } else if (is_ahead) {
-        checked_.waiting[sent].insert(one->id);
-      } else {
-        one->terms.start = {sent.topic, topic_cursor{base, newest.cluster}};
-        auto events = from->batch_after(base);
-        if (!std::exchange(one->has_begun, true) || events)
-          deliver(*one, *from, std::move(events), now);
-        else {
-          one->terms.start.after = page.next;
-          make_ready(*one);
-        }
+    if (!page.history_lost && !is_ahead)
+      merge(sent.topic, base, page);
+    const auto is_foreign = [&](const source& other) {
+      return other.is_confirmed && other.after->cluster != newest.cluster;
+    };
+    std::shared_ptr<event_tail> own;
+    for_each_reader(readers, sent, [&](subscriber& one, source& from) {
+      if (page.history_lost || (is_ahead && &by == &checked_))
+        return end(one.id, loss(sent.topic, page.next, newest));
+      if (const auto other = std::ranges::find_if(one.sources, is_foreign);
+          other != one.sources.end())
+        return end(one.id, loss(other->in->first, *other->after, newest));
+      if (is_ahead) {
+        checked_.waiting[sent].insert(one.id);
+        return;
       }
-    }
+      from = {from.in, topic_cursor{base, newest.cluster}, true};
+      queued_.push_back(one.id);
+      if (events_for(from))
+        return;
+      if (!own)
+        (own = std::make_shared<event_tail>(base))->append(page);
+      from.page = own;
+    });
   }
 
-  /// Adds the page after `base` to the tail of its topic. Returns that tail if it has the page.
-  [[nodiscard]] event_tail* merge(const std::string& name, event_number base,
-                                  const topic_page<bytes>& page) {
-    auto& to = topics_.at(name);
-    if (page.next.cluster != poll_.known()->cluster)
-      return nullptr;
+  /// Adds the page after `base` to the tail of its topic, unless that would leave a gap.
+  void merge(const std::string& name, event_number base, const topic_page<bytes>& page) {
+    const auto found = topics_.find(name);
+    if (found == topics_.end() || page.next.cluster != known_->cluster)
+      return;
+    auto& to = found->second;
     catch_up(to);
     if (!to.is_current && (!to.tail || base > to.tail->through()))
       to.tail.emplace(base);
     if (base > to.tail->through())
-      return nullptr;
+      return;
     append(name, to, page);
-    to.is_current = to.is_current || (!page.has_more && page.next.number >= poll_.known()->number);
-    return to.tail->covers(base) ? &*to.tail : nullptr;
+    to.is_current = to.is_current || (!page.has_more && page.next.number >= known_->number);
   }
 
   [[nodiscard]] static failure loss(const std::string& name, const topic_cursor& at,
@@ -365,13 +446,17 @@ private:
     return {errc::history_lost, "topic '" + name + "': " + why + "; read the state again"};
   }
 
-  fetch_driver& driver_;
-  news_poll poll_{driver_,
-                  {std::bind_front(&topic_reader::on_news, this),
-                   std::bind_front(&topic_reader::on_failure, this)}};
+  call_driver& driver_;
+  /// After a new cluster, its next reply names that cluster, and so ends all older cursors.
+  log_follower log_{driver_,
+                    {.probe = encoded({}),
+                     .quiet_max = log_follower::read_limit,
+                     .on_end = [this](const failure& why) { on_end(why); },
+                     .on_interruption = [this](const failure&) { on_interruption(); }}};
+  std::optional<topic_cursor> known_;   ///< the poll has reported all news up to this position
   std::map<std::string, topic> topics_; ///< that have subscribers
   std::unordered_map<ticket, subscriber> all_;
-  std::vector<ticket> ready_;
+  std::vector<ticket> queued_;
   std::set<std::pair<instant, ticket>> idle_; ///< by `reports_at`
   lane local_{consistency::session};
   lane checked_{consistency::linearizable};

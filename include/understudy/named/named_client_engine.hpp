@@ -4,20 +4,18 @@
 /// \file
 /// Runs the `mail::sender` and the `name_reader` of a node or client, and offers them to actors.
 
-#include <understudy/api/own_threads.hpp>
 #include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/fresh_seed.hpp>
+#include <understudy/following/actor/driving_actor.hpp>
 #include <understudy/named/calls/name_reader.hpp>
 #include <understudy/named/calls/sender.hpp>
-#include <understudy/named/driving_actor.hpp>
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/observe/events.hpp>
 
 #include <algorithm>
 #include <chrono>
-#include <concepts>
 #include <exception>
 #include <functional>
 #include <future>
@@ -31,7 +29,9 @@
 
 namespace understudy::structures::detail {
 
-class sender_actor final : public driving_actor<mail::call_driver> {
+using understudy::detail::call_source;
+
+class sender_actor final : public understudy::detail::driving_actor<> {
 public:
   using driving_actor::driving_actor;
 
@@ -58,7 +58,7 @@ private:
 };
 
 /// Runs queries and their callbacks, which must not delay the messages.
-class reader_actor final : public driving_actor<mail::call_driver> {
+class reader_actor final : public understudy::detail::driving_actor<> {
 public:
   using driving_actor::driving_actor;
 
@@ -76,29 +76,8 @@ public:
   /// Time that a leave grants to open messages.
   static constexpr interval leave_limit = std::chrono::seconds{2};
 
-  shared_sender(caf::actor_system& in, const mail_source& from)
-      : system{in}, source{from.id()},
-        sender_{understudy::detail::spawn_in_thread<sender_actor>(in, from)},
-        reader_{understudy::detail::spawn_in_thread<reader_actor>(in, from)} {}
-  shared_sender(const shared_sender&) = delete;
-  shared_sender& operator=(const shared_sender&) = delete;
-  ~shared_sender() {
-    kill(sender_);
-    kill(reader_);
-  }
-
-  /// Calls `task(Actor&)` in that actor.
-  template <class Actor, class Task> void post(Task task) const {
-    const auto& to = std::same_as<Actor, sender_actor> ? sender_ : reader_;
-    auto* const in = caf::actor_cast<Actor*>(to);
-    post_from_outside(forget_type(to),
-                      actor_task{[in, task = std::move(task)]() mutable { task(*in); }});
-  }
-
-  /// Returns `mail::sender::index`. Call it only in the `sender_actor`.
-  [[nodiscard]] log_index index() const {
-    return caf::actor_cast<sender_actor*>(sender_)->sender.index();
-  }
+  shared_sender(caf::actor_system& in, const call_source& from)
+      : system{in}, source{from.id()}, sending{in, from}, reading{in, from} {}
 
   /// Returns `then` for either actor, where an exception must not cost the calls of other callers.
   template <class T> [[nodiscard]] auto guarded(result_taker<T> then) {
@@ -112,23 +91,20 @@ public:
   }
 
   caf::actor_system& system;
-  const mail_source::key source;
+  const call_source::key source;
+  const understudy::detail::driving_thread<sender_actor> sending;
+  const understudy::detail::driving_thread<reader_actor> reading;
   std::function<void(interval)> leave_task = [this](interval limit) {
     const auto ended = std::make_shared<std::promise<void>>();
     const auto end = ended->get_future();
-    post<sender_actor>(
-        [ended](sender_actor& in) { in.after_open([ended] { ended->set_value(); }); });
+    sending.post([ended](sender_actor& in) { in.after_open([ended] { ended->set_value(); }); });
     end.wait_for(limit);
   };
-
-private:
-  caf::actor sender_;
-  caf::actor reader_;
 };
 
 UNDERSTUDY_SEAM std::shared_ptr<shared_sender> sender_for(caf::actor_system& system,
                                                           const caller<mailboxes>& from) {
-  const mail_source source{from.body().shared_from_this(), from.route()};
+  const call_source source{from.body().shared_from_this(), from.route()};
   return shared_for<shared_sender>(std::pair{&system, source.id()}, [&] {
     auto made = std::make_shared<shared_sender>(system, source);
     if (source.body->lives) // a client never leaves
@@ -154,9 +130,9 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
                                  const understudy::detail::kind_outline* types) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
-  by.post<sender_actor>([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
-                         types = by.source.first->accepts_types() ? nullptr : types,
-                         guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
+  by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
+                   types = by.source.first->accepts_types() ? nullptr : types,
+                   guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
                   std::move(guarded), std::move(key), types);
   });
@@ -167,8 +143,8 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   what->timeout = timeout;
-  by.post<reader_actor>([asked = std::move(*what), stop, own = by.shared_from_this(),
-                         guarded = by.guarded(std::move(then))](reader_actor& in) mutable {
+  by.reading.post([asked = std::move(*what), stop, own = by.shared_from_this(),
+                   guarded = by.guarded(std::move(then))](reader_actor& in) mutable {
     const auto on_stop
         = std::make_shared<std::optional<std::stop_callback<std::function<void()>>>>();
     const auto number = in.reads.add(
@@ -176,7 +152,7 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
         [on_stop, end = std::move(guarded)](expected<name_reply> got) { end(std::move(got)); });
     if (stop.stop_possible())
       on_stop->emplace(stop, [own, number] {
-        own->post<reader_actor>([number](reader_actor& later) { later.reads.cancel(number); });
+        own->reading.post([number](reader_actor& later) { later.reads.cancel(number); });
       });
   });
 }
@@ -275,7 +251,8 @@ UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of
   const auto send = [by](encoded_letter one, result_taker<reply> then) {
     structures::mail::letter what{std::move(one.to), {one.body, one.version}, one.delay};
     auto with_index = [by, then = std::move(then)](const expected<bytes>& got) {
-      then(got.map([&](const bytes& body) { return reply{body, by->index()}; }));
+      then(got.map(
+          [&](const bytes& body) { return reply{body, by->sending.actor().sender.index()}; }));
     };
     structures::detail::send_letter(*by, std::move(what), one.wants_answer, one.timeout,
                                     std::move(with_index), std::move(one.key), one.types);

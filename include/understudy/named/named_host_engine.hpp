@@ -7,8 +7,8 @@
 #include <understudy/api/node_guests.hpp>
 #include <understudy/api/own_threads.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/following/actor/driving_actor.hpp>
 #include <understudy/named/actor_activation.hpp>
-#include <understudy/named/driving_actor.hpp>
 #include <understudy/named/host/host.hpp>
 #include <understudy/named/named_host.hpp>
 
@@ -70,7 +70,7 @@ private:
 
 /// The data that all leases of a host share.
 struct host_plan {
-  mail_source source;
+  understudy::detail::call_source source;
   served_kinds kinds;
   mail::host_terms terms;
   log_sink warn = {};
@@ -103,7 +103,7 @@ inline void log_attempt(const host_plan& plan, const hosted_kind& kind, const ma
 }
 
 /// Exists for one lease. An exit message makes it hand over its names.
-class host_actor final : public driving_actor<mail::host_driver> {
+class host_actor final : public understudy::detail::driving_actor<mail::host_driver> {
 public:
   host_actor(caf::actor_config& config, std::shared_ptr<const host_plan> plan,
              singleton_lease lease)
@@ -290,7 +290,7 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options,
 }
 
 /// Clears `has_stalled` if the node soon applies all entries that are committed now.
-inline void look_for_progress(const mail_source& at,
+inline void look_for_progress(const understudy::detail::call_source& at,
                               const std::shared_ptr<host_admission>& admission, interval deadline) {
   const auto ask_node = [route = at.route, deadline](const node_body& body, consistency how,
                                                      log_index at_least, auto then) {

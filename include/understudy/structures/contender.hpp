@@ -14,6 +14,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/following/error_table.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <algorithm>
@@ -206,8 +207,7 @@ public:
 
   /// Returns true if the same command would fail again.
   [[nodiscard]] static bool is_final(errc code) {
-    return code == errc::rejected || code == errc::too_large || code == errc::undecodable
-           || code == errc::version_not_in_use;
+    return understudy::detail::cause_of_error(code) == understudy::detail::error_cause::request;
   }
 
   /// Returns true if the command may have been applied although it has failed.
@@ -221,7 +221,8 @@ private:
 
   /// Returns true if the node serves no more calls, unless it enters the cluster again.
   [[nodiscard]] static bool is_out_of_service(errc code) {
-    return code == errc::removed || code == errc::stopped || code == errc::machine_stopped;
+    return code == errc::removed
+           || understudy::detail::cause_of_error(code) == understudy::detail::error_cause::node;
   }
 
   /// Returns the lease for a command that is sent at `sent`.

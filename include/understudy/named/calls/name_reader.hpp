@@ -7,15 +7,12 @@
 /// Replicas never decode a state, so the reader fetches states in batches and runs the queries
 /// itself. A caller that already has the reply is parked. One `read_changes` at a time finds the
 /// names whose parked callers need a new read.
-///
-/// A node that is cut off looks like one with an idle log. So a poll without news is followed by a
-/// probe, which asks the leader for its index. The waits fail if the probes keep raising doubts.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/letter_port.hpp>
+#include <understudy/following/log_follower.hpp>
 #include <understudy/named/calls/channel.hpp>
 #include <understudy/named/calls/state_queries.hpp>
-#include <understudy/structures/contender.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -71,21 +68,19 @@ public:
     for (auto& [how, names] : std::exchange(unsent_, {}))
       while (!names.empty())
         read_first(how, names);
-    if (needs_poll() && now >= resumes_)
+    if (!parked_.empty() && log_.is_free(now))
       poll();
     return std::min(deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
-                    needs_poll() ? resumes_ : instant::max());
+                    parked_.empty() ? instant::max() : log_.wake_time(now));
   }
 
 private:
-  /// A node waits for its open queries before it shuts down.
-  static constexpr interval read_limit = std::chrono::seconds{1};
+  using log_follower = understudy::detail::log_follower;
+
   /// Minimum time between two polls. Every entry of the log ends a poll.
   static constexpr interval poll_pause = std::chrono::milliseconds{5};
   /// Minimum time between two reads of all parked names.
   static constexpr interval sweep_pause = std::chrono::milliseconds{100};
-  /// Time from the first doubt until the waits fail. It outlasts an election.
-  static constexpr interval doubt_limit = std::chrono::seconds{2};
   static constexpr std::size_t names_max = mail::batch_bytes_max / mail::address_bytes_max;
   static constexpr log_index no_index{UINT64_MAX};
 
@@ -97,22 +92,10 @@ private:
     std::uint64_t tag = 0;                      ///< of that reply
   };
 
-  /// The probes since the last sign that the node follows its cluster.
-  struct doubt {
-    failure why;
-    instant since;
-    instant until; ///< the next probe is overdue, because no caller has waited
-  };
-
   /// The consistency, `at_least`, `age_max` and the timeout, which the reads of a batch share.
   using terms = std::tuple<consistency, log_index, interval, interval>;
   using batch = std::map<mail::address, std::vector<ticket>>;
   using parked_set = std::set<std::pair<mail::name_hash, ticket>>;
-
-  [[nodiscard]] static bool is_final(errc code) {
-    return contender::is_final(code) || code == errc::stopped || code == errc::machine_stopped
-           || code == errc::removed;
-  }
 
   // -- states -------------------------------------------------------------------------------------
 
@@ -158,13 +141,14 @@ private:
       return end(number, name_reply{got->body, got->tag, from.index, from.age});
     one.tag = got->tag;
     one.read_through = from.index;
+    log_.advance_to(from.index);
     deadlines_.emplace(one.ends, number);
     park(number, one);
   }
 
   /// A wait outlasts a passing failure. The next poll reports the change again.
   void on_failure(ticket number, const failure& why) {
-    if (const auto& one = open_.at(number); one.read_through && !is_final(why.code))
+    if (const auto& one = open_.at(number); one.read_through && !log_.is_final(why.code))
       park(number, one);
     else
       end(number, tl::unexpected{why});
@@ -173,10 +157,16 @@ private:
   /// A node without a leader cannot tell that nothing has changed.
   void end_unchanged(ticket number, instant now) {
     const auto& one = open_.at(number);
-    if (doubt_ && now <= doubt_->until && doubt_->why.code == errc::no_leader)
-      end(number, tl::unexpected{doubt_->why});
+    if (const auto* doubt = log_.doubt_at(now); doubt && doubt->why.code == errc::no_leader)
+      end_in_doubt(number, doubt->why);
     else
       end(number, name_reply{{}, one.tag, *one.read_through});
+  }
+
+  void end_in_doubt(ticket number, const failure& why) {
+    end(number,
+        fail(why.code,
+             why.detail + ", so it cannot tell whether the reply has changed: ask another node"));
   }
 
   void end(ticket number, expected<name_reply> how) {
@@ -198,33 +188,24 @@ private:
     parked_.emplace(mail::hash_of(one.what.to), number);
   }
 
-  [[nodiscard]] bool needs_poll() const { return !parked_.empty() && !is_polling_; }
-
   void poll() {
-    is_polling_ = true;
     const auto after = std::exchange(polled_through_, no_index);
-    driver_.call(query{encode_query<mailboxes>(mail::read_changes{after}), consistency::session,
-                       after.next()},
-                 read_limit, [this, after](const expected<reply>& got, instant now) {
-                   on_changes(after, got, now);
-                 });
+    const auto then = [this, after](const auto& found, log_index at, instant now) {
+      on_changes(after, found, found ? at : after, now);
+      return true;
+    };
+    log_.poll<mail::read_changes>(encode_query<mailboxes>(mail::read_changes{after}), then, after);
   }
 
-  /// Any name may have changed before version 3, after a restore, and after a failure.
-  void on_changes(log_index after, const expected<reply>& got, instant now) {
-    const auto found = got.map(&reply::body).and_then(decode_reply<mail::read_changes>);
-    const auto through = found ? got->index : after;
+  /// Any name may have changed before version 3, after a restore, and after a failure. An older
+  /// node lacks the query, so only the read of a state can end a wait for good.
+  void on_changes(log_index after, const expected<mail::read_changes::reply>& found,
+                  log_index through, instant now) {
     const bool sweeps = found
                             ? !found->is_complete || through.value - after.value > mail::restore_gap
                             : found.error().code != errc::timed_out;
-    is_polling_ = false;
-    if (found || contender::is_final(found.error().code)) // an older node lacks the query
-      doubt_.reset();
-    else if (!parked_.empty() && !is_probing_)
-      probe(after);
     polled_through_ = std::min(polled_through_, through);
-    if (driver_.slows_futile_queries())
-      resumes_ = now + (sweeps ? sweep_pause : poll_pause);
+    log_.pause_until(now + (sweeps ? sweep_pause : poll_pause));
     if (sweeps)
       wake(parked_.begin(), parked_.end(), through);
     else if (found)
@@ -235,48 +216,35 @@ private:
   void wake(parked_set::iterator first, parked_set::iterator last, log_index changed) {
     for (; first != last; first = parked_.erase(first)) {
       const auto& one = open_.at(first->second);
-      const terms how{consistency::session, std::max(changed, *one.read_through), {}, read_limit};
+      const terms how{
+          consistency::session, std::max(changed, *one.read_through), {}, log_follower::read_limit};
       unsent_[how][one.what.to].push_back(first->second);
     }
   }
 
-  // -- probes -------------------------------------------------------------------------------------
-
-  /// The node has not shown an entry after `applied`.
-  void probe(log_index applied) {
-    is_probing_ = true;
-    driver_.call(query{encode_query<mailboxes>(mail::read_states{})}, read_limit,
-                 [this, applied](const expected<reply>& got, instant now) {
-                   is_probing_ = false;
-                   if (got && got->index <= applied)
-                     doubt_.reset();
-                   else if (got)
-                     on_doubt({errc::stale, "this node applies no entries"}, now);
-                   else if (got.error().code != errc::overloaded)
-                     on_doubt({errc::no_leader, "this node reaches no leader"}, now);
-                 });
+  void on_new_cluster() {
+    for (const auto& [ends, number] : deadlines_)
+      open_.at(number).read_through = log_index{};
+    wake(parked_.begin(), parked_.end(), {});
   }
 
-  void on_doubt(failure why, instant now) {
-    why.detail += ", so it cannot tell whether the reply has changed: ask another node";
-    const auto since = doubt_ && now <= doubt_->until ? doubt_->since : now;
-    doubt_ = doubt{why, since, now + 3 * read_limit};
-    if (now - since >= doubt_limit)
-      while (!deadlines_.empty())
-        end(deadlines_.begin()->second, tl::unexpected{why});
+  void on_interruption(const failure& why) {
+    while (!deadlines_.empty())
+      end_in_doubt(deadlines_.begin()->second, why);
   }
 
   mail::call_driver& driver_;
+  log_follower log_{driver_,
+                    {.probe = encode_query<mailboxes>(mail::read_states{}),
+                     .quiet_max = {},
+                     .on_new_cluster = [this] { on_new_cluster(); },
+                     .on_interruption = [this](const failure& why) { on_interruption(why); }}};
   std::map<ticket, request> open_;
   std::map<terms, batch> unsent_;
   std::set<std::pair<instant, ticket>> deadlines_; ///< of the callers that have been parked
   parked_set parked_;
   log_index polled_through_ = no_index; ///< the next poll begins after this entry
-  instant resumes_ = instant::min();
   ticket newest_ = {};
-  std::optional<doubt> doubt_;
-  bool is_polling_ = false;
-  bool is_probing_ = false;
 };
 
 } // namespace understudy::structures::detail

@@ -9,13 +9,13 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/following/log_follower.hpp>
 #include <understudy/named/calls/channel.hpp>
 #include <understudy/named/calls/sender_check.hpp>
 #include <understudy/structures/contender.hpp>
 
 #include <algorithm>
 #include <bitset>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -39,7 +39,12 @@ public:
 
   /// `id` is random.
   sender(call_driver& driver, holder_id id)
-      : id_{id}, sending_{driver, channel::pipelined}, reading_{driver}, check_{driver} {}
+      : id_{id}, sending_{driver, channel::pipelined},
+        reading_{driver,
+                 {.probe = encode_query<mailboxes>(read_states{}),
+                  .on_new_cluster = [this] { seen_ = 0; },
+                  .on_end = [this](const failure& why) { end_awaited(why); }}},
+        check_{driver} {}
 
   [[nodiscard]] ticket newest() const { return newest_; }
 
@@ -78,15 +83,14 @@ public:
            && !is_in_flight(open_.at(*unsent_.begin())))
       send_batch(now);
     if (reading_.is_free(now) && awaited_ > 0)
-      reading_.await(read_answers{id_, seen_}, read_limit,
-                     [this](const auto& got, instant) { return on_answers(got); });
+      reading_.poll<read_answers>(
+          encode_query<mailboxes>(read_answers{id_, seen_}),
+          [this](const auto& got, log_index, instant) { return got && on_answers(*got); });
     return std::min({deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
                      sending_.wake_time(now), reading_.wake_time(now), check_.wake_time(now)});
   }
 
 private:
-  /// A node waits for its open queries before it shuts down.
-  static constexpr interval read_limit = std::chrono::seconds{1};
   /// Names with the same bucket count as one name.
   static constexpr std::size_t buckets = 16'384;
 
@@ -109,8 +113,7 @@ private:
   };
 
   [[nodiscard]] static bool is_final(errc code) {
-    return contender::is_final(code) || code == errc::stopped || code == errc::machine_stopped
-           || code == errc::storage_full;
+    return understudy::detail::is_lasting_error(code) || code == errc::storage_full;
   }
 
   [[nodiscard]] bool is_in_flight(const request& one) const {
@@ -204,17 +207,11 @@ private:
     }
   }
 
-  bool on_answers(const expected<read_answers::reply>& got) {
-    if (!got) {
-      if (is_final(got.error().code))
-        end_awaited(
-            fail(errc::outcome_unknown, "the answer cannot be read: " + got.error().detail));
-      return false;
-    }
-    seen_ = got->seen;
-    for (const auto& one : got->answers)
+  bool on_answers(const read_answers::reply& got) {
+    seen_ = got.seen;
+    for (const auto& one : got.answers)
       end(one);
-    return !got->answers.empty();
+    return !got.answers.empty();
   }
 
   void time_out(ticket number) {
@@ -226,10 +223,10 @@ private:
                    to + " has not answered in time, but the message may still run" + obstacle_));
   }
 
-  void end_awaited(const expected<bytes>& how) {
+  void end_awaited(const failure& why) {
     for (auto i = open_.begin(); i != open_.end();)
       if (const auto& [number, one] = *i++; one.is_awaited)
-        end(number, how);
+        end(number, fail(errc::outcome_unknown, "the answer cannot be read: " + why.detail));
   }
 
   void end(const answer& got) {
@@ -252,7 +249,7 @@ private:
 
   holder_id id_;
   channel sending_;
-  channel reading_;
+  understudy::detail::log_follower reading_;
   detail::sender_check check_;
   std::map<ticket, request> open_;
   std::set<std::pair<instant, ticket>> deadlines_;

@@ -4,8 +4,8 @@
 /// \file
 /// Decides whether a sender may use its types of a kind.
 
+#include <understudy/following/error_table.hpp>
 #include <understudy/named/calls/channel.hpp>
-#include <understudy/structures/contender.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <chrono>
@@ -76,9 +76,7 @@ private:
       can_record_ = got && got->can_record;
       if (got)
         recorded_ = got->recorded;
-      else if (!recorded_
-               && (lacks_layouts(code) || contender::is_final(code) || code == errc::stopped
-                   || code == errc::machine_stopped))
+      else if (!recorded_ && understudy::detail::is_lasting_error(code))
         recorded_.emplace();
       verdicts_.clear();
       outdated_at_ = then + period;

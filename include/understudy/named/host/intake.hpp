@@ -13,6 +13,7 @@
 /// Invariant: a lane is in `gaps_` exactly while it has skipped messages. The host has each
 /// message of its slots up to `seen_`, unless that is in such a gap or counts in `ignored_`.
 
+#include <understudy/following/log_follower.hpp>
 #include <understudy/named/host/claims.hpp>
 #include <understudy/named/host/trials.hpp>
 #include <understudy/named/host/work_query.hpp>
@@ -75,8 +76,10 @@ private:
   // -- the first reader ---------------------------------------------------------------------------
 
   void read_newest(instant now) {
-    const auto send = [this](const auto& query, auto then) {
-      newest_.await(query, in_.terms.lease / 2, std::move(then));
+    const auto send = [this]<class Q>(const Q& query, auto then) {
+      newest_.poll<Q>(encode_query<mailboxes>(query), [then](auto got, log_index, instant time) {
+        return then(std::move(got), time);
+      });
     };
     query_.ask({in_.token, seen_, newest_page}, now, send,
                [this](expected<work_reply> got, instant time) {
@@ -240,7 +243,10 @@ private:
   host_claims& claims_;
   fatal_trial_log fatal_trials_{in_};
   work_query query_{in_};
-  mail::channel newest_{in_.calls};
+  understudy::detail::log_follower newest_{in_.calls,
+                                           {.probe = encode_query<mailboxes>(mail::read_states{}),
+                                            .deadline = in_.terms.lease / 2,
+                                            .on_new_cluster = [this] { in_.calls.lose(); }}};
   mail::channel skipped_{in_.calls};
   mail::take::position seen_;
   std::vector<mail_lane*> gaps_; ///< the lanes with skipped messages, in the order of their turns
