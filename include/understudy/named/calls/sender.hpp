@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Sends the messages of one process to named actors, and reads their answers.
+///
+/// Each `send` carries a batch, and a name is in only one open `send`. So its messages keep their
+/// order, even if a command fails. A message that may have been accepted is never sent again.
+
+#include <understudy/core/digest.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/following/log_follower.hpp>
+#include <understudy/named/calls/channel.hpp>
+#include <understudy/named/calls/sender_check.hpp>
+#include <understudy/structures/contender.hpp>
+
+#include <algorithm>
+#include <bitset>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::mail {
+
+/// The driver calls `step` after the other functions, and at the time that `step` returns.
+class sender {
+public:
+  /// Receives the encoded reply. Without `wants_answer`, it receives no bytes at the acceptance.
+  using taker = std::function<void(expected<bytes>)>;
+
+  static constexpr std::uint64_t open_bytes_max = 64 << 20;
+
+  /// `id` is random.
+  sender(call_driver& driver, holder_id id)
+      : id_{id}, sending_{driver, channel::pipelined},
+        reading_{driver,
+                 {.probe = encode_query<mailboxes>(read_states{}),
+                  .on_new_cluster = [this] { seen_ = 0; },
+                  .on_end = [this](const failure& why) { end_awaited(why); }}},
+        check_{driver} {}
+
+  [[nodiscard]] ticket newest() const { return newest_; }
+
+  /// Returns an index whose data includes the effects of all results so far.
+  [[nodiscard]] log_index index() const { return std::max(sending_.index(), reading_.index()); }
+
+  /// Returns true if all requests up to `last` have their results.
+  [[nodiscard]] bool has_ended(ticket last) const {
+    return open_.empty() || open_.begin()->first > last;
+  }
+
+  /// An empty `key` stands for a message without an idempotency key. With `types`, the message
+  /// is sent only if they fit the recorded layout of its kind.
+  void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {},
+           const understudy::detail::kind_outline* types = nullptr) {
+    if (auto bad
+        = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
+      return then(fail(errc::rejected, std::move(*bad)));
+    if (what.size() >= open_bytes_max)
+      return then(fail(errc::too_large, "the message to " + what.to + " has 64 MiB or more"));
+    if (bytes_ >= open_bytes_max)
+      return then(fail(errc::overloaded, "this process has 64 MiB of open messages"));
+    ++newest_.value;
+    bytes_ += what.size() + key.size();
+    deadlines_.emplace_hint(deadlines_.end(), deadline, newest_);
+    unsent_.insert(unsent_.end(), newest_);
+    open_.emplace_hint(
+        open_.end(), newest_,
+        request{std::move(what), wants_answer, deadline, std::move(then), std::move(key), types});
+  }
+
+  [[nodiscard]] instant step(instant now) {
+    while (!deadlines_.empty() && deadlines_.begin()->first <= now)
+      time_out(deadlines_.begin()->second);
+    while (sending_.is_free(now) && has_fit_message(now)
+           && !is_in_flight(open_.at(*unsent_.begin())))
+      send_batch(now);
+    if (reading_.is_free(now) && awaited_ > 0)
+      reading_.poll<read_answers>(
+          encode_query<mailboxes>(read_answers{id_, seen_}),
+          [this](const auto& got, log_index, instant) { return got && on_answers(*got); });
+    return std::min({deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
+                     sending_.wake_time(now), reading_.wake_time(now), check_.wake_time(now)});
+  }
+
+private:
+  /// Names with the same bucket count as one name.
+  static constexpr std::size_t buckets = 16'384;
+
+  struct request {
+    letter what;
+    bool wants_answer = false;
+    instant deadline;
+    taker then;
+    std::string key;
+    const understudy::detail::kind_outline* types = nullptr;
+    bool is_awaited = false; ///< its `send` has ended
+    std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
+  };
+
+  /// An open `send`.
+  struct flight {
+    std::vector<ticket> requests;
+    std::bitset<buckets> names;
+    bool has_keys = false;
+  };
+
+  [[nodiscard]] static bool is_final(errc code) {
+    return understudy::detail::is_lasting_error(code) || code == errc::storage_full;
+  }
+
+  [[nodiscard]] bool is_in_flight(const request& one) const {
+    return std::ranges::any_of(flights_, [&](const flight& in) { return in.names[one.bucket]; });
+  }
+
+  /// Ends the first unsent messages while their types are refused. Returns true if one can go.
+  [[nodiscard]] bool has_fit_message(instant now) {
+    while (!unsent_.empty()) {
+      const auto& first = open_.at(*unsent_.begin());
+      const auto fits = check_.verdict_on(first.types, first.what.to, now);
+      if (!fits || *fits)
+        return fits.has_value();
+      end(*unsent_.begin(), tl::unexpected{fits->error()});
+    }
+    return false;
+  }
+
+  void send_batch(instant now) {
+    send batch{id_, seen_};
+    std::vector<std::string> keys;
+    flight sent;
+    auto space = sending_.space();
+    for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
+      const auto& one = open_.at(*i);
+      const auto fits = check_.verdict_on(one.types, one.what.to, now);
+      if (!fits || !*fits || !space.admits(one.what.size()) || is_in_flight(one))
+        break;
+      batch.items.push_back({one.what, *i, one.wants_answer});
+      batch.keep = std::clamp<interval>(one.deadline - now, batch.keep, duration_max);
+      if (!one.key.empty()) {
+        keys.resize(batch.items.size());
+        keys.back() = one.key;
+        sent.has_keys = true;
+      }
+      space.add(one.what.size() + one.key.size());
+      sent.requests.push_back(*i);
+      sent.names.set(one.bucket);
+    }
+    const auto own = flights_.insert(flights_.end(), std::move(sent));
+    const auto then = [this, own](const expected<send::reply>& got, instant) {
+      got ? on_sent(own->requests, *got) : on_failure(*own, got.error());
+      flights_.erase(own);
+    };
+    if (const auto limit = batch.keep; own->has_keys)
+      sending_.submit(send_keyed{std::move(batch), std::move(keys)}, limit, then);
+    else
+      sending_.submit(batch, limit, then);
+  }
+
+  void on_sent(const std::vector<ticket>& sent, const send::reply& got) {
+    obstacle_.clear();
+    for (auto one : got.refused) {
+      if (one.body.text().starts_with(reused_key)) // no text here begins with a caller's data
+        one.error = errc::sequence_reused;
+      end(one);
+    }
+    settle(sent, bytes{});
+  }
+
+  /// A cluster without version 3 refuses a batch with keys. Its other messages are sent again.
+  void on_failure(const flight& failed, failure why) {
+    const auto& sent = failed.requests;
+    if (failed.has_keys && why.code == errc::version_not_in_use)
+      why.detail = "an idempotency key needs version 3 of mailboxes: " + why.detail;
+    if (contender::may_have_effect(why.code))
+      return settle(sent, fail(errc::outcome_unknown, why.detail));
+    const bool gives_up = is_final(why.code) && (why.code != errc::too_large || sent.size() == 1);
+    if (!gives_up)
+      obstacle_ = "; the last command failed with " + std::string{to_string(why.code)};
+    for (const auto number : sent) {
+      const auto one = open_.find(number);
+      if (one == open_.end())
+        continue;
+      if (gives_up && (!failed.has_keys || !one->second.key.empty()))
+        end(number, tl::unexpected{why});
+      else
+        unsent_.insert(number);
+    }
+  }
+
+  /// Ends the requests that need no answer, and begins to wait for the other answers.
+  void settle(const std::vector<ticket>& sent, const expected<bytes>& how) {
+    for (const auto number : sent) {
+      if (const auto one = open_.find(number); one != open_.end() && one->second.wants_answer) {
+        one->second.is_awaited = true;
+        ++awaited_;
+      } else {
+        end(number, how);
+      }
+    }
+  }
+
+  bool on_answers(const read_answers::reply& got) {
+    seen_ = got.seen;
+    for (const auto& one : got.answers)
+      end(one);
+    return !got.answers.empty();
+  }
+
+  void time_out(ticket number) {
+    const auto& to = open_.at(number).what.to;
+    end(number,
+        unsent_.contains(number)
+            ? fail(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
+            : fail(errc::outcome_unknown,
+                   to + " has not answered in time, but the message may still run" + obstacle_));
+  }
+
+  void end_awaited(const failure& why) {
+    for (auto i = open_.begin(); i != open_.end();)
+      if (const auto& [number, one] = *i++; one.is_awaited)
+        end(number, fail(errc::outcome_unknown, "the answer cannot be read: " + why.detail));
+  }
+
+  void end(const answer& got) {
+    if (got.error == errc::none)
+      end(got.request, got.body);
+    else
+      end(got.request, fail(got.error, std::string{got.body.text()}));
+  }
+
+  void end(ticket number, expected<bytes> how) {
+    const auto ended = open_.extract(number);
+    if (!ended)
+      return;
+    bytes_ -= ended.mapped().what.size() + ended.mapped().key.size();
+    awaited_ -= ended.mapped().is_awaited ? 1 : 0;
+    unsent_.erase(number);
+    deadlines_.erase({ended.mapped().deadline, number});
+    ended.mapped().then(std::move(how));
+  }
+
+  holder_id id_;
+  channel sending_;
+  understudy::detail::log_follower reading_;
+  detail::sender_check check_;
+  std::map<ticket, request> open_;
+  std::set<std::pair<instant, ticket>> deadlines_;
+  std::set<ticket> unsent_;
+  std::list<flight> flights_;
+  std::size_t awaited_ = 0;
+  ticket newest_ = {};
+  std::uint64_t seen_ = 0;
+  std::uint64_t bytes_ = 0;
+  std::string obstacle_; ///< for the text of a timeout
+};
+
+} // namespace understudy::structures::mail

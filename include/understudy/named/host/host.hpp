@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Decides for one lease of a host which named actors run, and which message each of them gets.
+///
+/// An actor gets one message at a time, and the host repeats its `finish` until that has a reply.
+/// A result that does not commit discards the actor, and so does an erasure. So the state in an
+/// actor's memory is the stored state whenever it gets a message. A `singleton_runner` keeps the
+/// lease.
+///
+/// A message passes the host's parts in this order: intake, trials or claims, scheduler, results.
+
+#include <understudy/core/node_event.hpp>
+#include <understudy/core/random.hpp>
+#include <understudy/named/host/declaration.hpp>
+#include <understudy/named/host/end_reporter.hpp>
+#include <understudy/named/host/intake.hpp>
+#include <understudy/named/host/results.hpp>
+#include <understudy/named/host/scheduler.hpp>
+#include <understudy/named/host/trials.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace understudy::structures::mail {
+
+/// The driver calls `step` after the other functions, when a pool has a free thread again, and at
+/// the time that `step` returns. It destroys the host when the lease is lost, and after
+/// `has_ended`.
+class host {
+public:
+  /// `token` is that of the lease.
+  host(host_driver& driver, fencing_token token, host_terms terms)
+      : in_{driver, token, std::move(terms)} {}
+  host(const host&) = delete;
+  host& operator=(const host&) = delete;
+
+  [[nodiscard]] bool has_ended() const {
+    return in_.calls.is_lost() || (slots_.leaves() && names_.empty());
+  }
+
+  /// Lets the actors finish their current messages, and hands over each slot once it is free.
+  void stop(instant now) { slots_.leave(now); }
+
+  void on_step(const address& name, generation actor, detail::handler_step what, instant now) {
+    if (const auto found = find(name, actor); found && (*found)->in == detail::name_phase::running)
+      life_.on_step(*found, what, now);
+  }
+
+  void on_handled(generation actor, timed_result what, instant now) {
+    if (const auto found = find(what.of.name, actor);
+        found && (*found)->in == detail::name_phase::running)
+      life_.on_handled(*found, std::move(what), now);
+  }
+
+  void on_ended(const address& name, generation actor, const std::string& reason, instant now) {
+    if (const auto found = find(name, actor))
+      life_.discard(*found, reason, now);
+  }
+
+  void on_probe(instant now) { scheduler_.on_probe(now); }
+
+  /// Takes the events of the host's node.
+  void on_event(const node_event& what, instant now) {
+    if (what.what == node_event::kind::machine_failed)
+      in_.calls.on_machine_stopped();
+    ends_.on_event(what, in_.calls.index(), now);
+  }
+
+  [[nodiscard]] instant step(instant now) {
+    const auto lease_wake = follow_lease(now);
+    life_.step(now);
+    if (life_.lacks_threads())
+      give_up(detail::unfitness::lacks_threads, now);
+    if (intake_.is_stalled(held_since_))
+      give_up(detail::unfitness::node_stalls, now);
+    look_at_clog(now);
+    slots_.close_surplus(now);
+    if (slots_.must_vacate(now))
+      life_.vacate(now);
+    if (in_.format >= 2)
+      ends_.step(now);
+    declaration_.step(now);
+    results_.step(now);
+    trials_.step(ends_.is_introduced() ? trials_max : 1, now);
+    scheduler_.step(now);
+    claims_.step(now);
+    slots_.hand_over(now);
+    intake_.step(now);
+    return std::min({lease_wake, life_.wake_time(), slots_.wake_time(now), ends_.wake_time(now),
+                     results_.wake_time(now), trials_.wake_time(now), scheduler_.wake_time(now),
+                     claims_.wake_time(now), intake_.wake_time(now), declaration_.wake_time(now)});
+  }
+
+private:
+  /// Time after which the host looks at a lapsed lease again.
+  static constexpr interval lapse_poll = std::chrono::milliseconds{20};
+  /// Time for abandoned handlers to follow their stop tokens, and the most that a host adds to it.
+  static constexpr interval clog_limit = std::chrono::seconds{2};
+  static constexpr interval clog_spread = std::chrono::seconds{2};
+
+  [[nodiscard]] std::optional<detail::name_place> find(const address& name,
+                                                       generation actor) const {
+    const auto found = names_.find(name);
+    return found && (*found)->actor && (*found)->actor_number == actor ? found : std::nullopt;
+  }
+
+  /// An actor that is always on may have stopped its work during a lapse, so it starts again.
+  /// Returns the time at which the lease needs the next look.
+  instant follow_lease(instant now) {
+    const auto [left, lapses] = in_.driver.lease();
+    const bool was_held = std::exchange(in_.is_held, left > interval{0});
+    if (was_held && !in_.is_held)
+      in_.driver.warn("its lease has lapsed, so no handler begins until the cluster confirms it");
+    if (std::exchange(lapses_, lapses) != lapses || !in_.is_held) {
+      held_since_ = now;
+      for (const auto& name : in_.terms.always_on)
+        if (const auto one = names_.find(name); one && (*one)->actor)
+          life_.interrupt(*one, now);
+    }
+    if (!in_.is_held)
+      return now + lapse_poll;
+    return in_.terms.always_on.empty() ? instant::max() : end_of_wait(now, left);
+  }
+
+  /// The last host stays, because it still serves the other kinds. Hosts whose calls hang at the
+  /// same time wait for different times, so that they do not all leave.
+  void look_at_clog(instant now) {
+    auto& clog = scheduler_.clogged();
+    const auto spread = random_source{in_.token.value}.between({}, clog_spread);
+    if (!clog || slots_.leaves() || now < clog->since + clog_limit + spread)
+      return;
+    const bool leaves = in_.other_hosts > 0;
+    if (!std::exchange(clog->is_logged, true) || leaves)
+      in_.driver.warn("all threads of the kind " + clog->kind
+                      + " are in handlers that have exceeded their limit, so "
+                      + (leaves ? "all names move until one returns" : "its messages wait")
+                      + ": give their calls a timeout, or follow stop_token");
+    if (leaves)
+      give_up(detail::unfitness::pool_clogged, now);
+  }
+
+  void give_up(detail::unfitness why, instant now) {
+    if (slots_.leaves())
+      return;
+    in_.driver.on_unfit(why);
+    stop(now);
+  }
+
+  detail::host_context in_;
+  detail::host_slots slots_{in_};
+  detail::name_table names_;
+  detail::name_lifecycle life_{in_, names_};
+  detail::host_claims claims_{in_, names_, life_};
+  detail::host_intake intake_{in_, slots_, names_, life_, claims_};
+  detail::host_trials trials_{in_, names_, life_};
+  detail::host_scheduler scheduler_{in_, names_, life_, claims_};
+  detail::host_results results_{in_, names_, life_};
+  detail::host_declaration declaration_{in_};
+  detail::end_reporter ends_{in_.calls, {in_.token, in_.terms.origin}};
+  std::optional<std::uint64_t> lapses_;
+  instant held_since_ = {}; ///< the end of the newest lapse
+};
+
+} // namespace understudy::structures::mail

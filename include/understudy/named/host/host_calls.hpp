@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks each reply to a host for a sign that the host cannot continue under its lease.
+
+#include <understudy/core/assert.hpp>
+#include <understudy/named/host/host_driver.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+#include <variant>
+
+namespace understudy::structures::detail {
+
+/// Drops all replies once the host is lost.
+class host_calls final : public mail::call_driver {
+public:
+  host_calls(mail::host_driver& driver, bool is_on_node)
+      : driver_{driver}, is_on_node_{is_on_node} {}
+
+  [[nodiscard]] bool is_lost() const { return is_lost_; }
+  /// Returns the highest index of all replies.
+  [[nodiscard]] log_index index() const { return index_; }
+
+  void lose() { is_lost_ = true; }
+
+  void on_machine_stopped() {
+    if (!std::exchange(is_lost_, true))
+      driver_.on_unfit(unfitness::machine_stopped);
+  }
+
+  void call(request_body what, interval deadline, taker then) override {
+    const bool is_query = std::holds_alternative<query>(what);
+    driver_.call(std::move(what), deadline,
+                 [this, is_query, then = std::move(then)](const expected<reply>& got, instant now) {
+                   got ? on_index(got->index) : on_error(got.error().code, is_query);
+                   if (!is_lost_)
+                     then(got, now);
+                 });
+  }
+
+  [[nodiscard]] bool slows_futile_queries() const override {
+    return driver_.slows_futile_queries();
+  }
+
+private:
+  /// A host on a client can survive a restore with its lease, but its actors then have states that
+  /// the cluster has lost.
+  void on_index(log_index index) {
+    if (index_.value != 0 && index - index_ >= mail::restore_gap)
+      lose();
+    index_ = std::max(index_, index);
+  }
+
+  /// Other hosts take over as soon as the node has stopped, even if its process continues.
+  /// Only a query shows the state machine of this node, because the leader answers commands.
+  void on_error(errc code, bool is_query) {
+    if (code == errc::machine_stopped && is_query)
+      on_machine_stopped();
+    else if (code == errc::stopped && is_on_node_)
+      lose();
+  }
+
+  mail::host_driver& driver_;
+  bool is_on_node_;
+  log_index index_ = {};
+  bool is_lost_ = false;
+};
+
+/// The data that all parts of a host share.
+struct host_context {
+  mail::host_driver& driver;
+  fencing_token token; ///< of the lease
+  mail::host_terms terms;
+  host_calls calls{driver, static_cast<bool>(terms.origin.node)};
+  std::uint32_t version = 1;     ///< of the kinds
+  std::uint32_t format = 1;      ///< the version of `mailboxes`
+  std::uint64_t other_hosts = 0; ///< that take slots. 0 if the node lacks `take_full`
+  log_index known = {};          ///< of the newest work or verdict, which each later query must see
+  bool is_held = true;           ///< false while the lease has lapsed
+};
+
+} // namespace understudy::structures::detail

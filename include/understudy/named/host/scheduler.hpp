@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Shares the places, the threads of CAF and the pools of a host among its lanes.
+///
+/// The host gives CAF one round of handlers at a time: one for each thread, or as many quick
+/// handlers as fit a `thread_slice`. So CAF's queues stay short, and a new message soon has its
+/// turn. A handler that returns makes space in the round. A new round begins when a probe has
+/// passed through those queues, because an actor in an `await` never returns.
+///
+/// Invariant: a handler begins only under a held lease and in an open slot.
+
+#include <understudy/named/host/claims.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+class host_scheduler : name_phases {
+public:
+  host_scheduler(host_context& in, name_table& names, name_lifecycle& life,
+                 const host_claims& claims)
+      : in_{in}, names_{names}, life_{life}, claims_{claims} {}
+
+  void on_probe(instant now) {
+    is_probing_ = false;
+    life_.note_progress(now);
+    names_.begin_round();
+  }
+
+  void step(instant now) {
+    if (in_.is_held) {
+      serve_blocked(now);
+      do
+        names_.serve_in_turns(waiting, [&](name_place one) { return admit(one, now); });
+      while (names_.serve_in_turns(ready, [&](name_place one) { return run(one, now); }));
+      if (names_.count(ready) > 0 && !std::exchange(is_probing_, true))
+        in_.driver.probe_threads();
+    }
+    if (names_.count(loading) > 0 && loads_.is_free(now))
+      load_states();
+  }
+
+  /// A pool does not report that the system has threads again.
+  [[nodiscard]] instant wake_time(instant now) const {
+    return std::min(loads_.wake_time(now),
+                    names_.count(blocked) > 0 ? now + thread_retry : instant::max());
+  }
+
+  /// A kind whose messages wait for a pool that has only abandoned handlers.
+  struct clog {
+    std::string kind;
+    instant since;
+    bool is_logged = false;
+  };
+
+  [[nodiscard]] std::optional<clog>& clogged() { return clog_; }
+
+private:
+  /// Number of places that a lane may use for each place that stays free.
+  static constexpr std::size_t places_per_spare = 16;
+  /// Maximum number of handlers for each thread in a round, in case a quick type becomes slow.
+  static constexpr int handlers_max = 64;
+
+  /// Maximum number of names of a lane without callers that are before or after their handlers. A
+  /// caller's message shares the calls to the cluster with them, and waits for all that precede it.
+  static constexpr std::size_t in_transit_max = 128;
+
+  /// Time after which a blocked handler asks for a thread again.
+  static constexpr interval thread_retry = std::chrono::milliseconds{250};
+
+  bool admit(name_place one, instant now) {
+    const auto& lane = *one->current->lane;
+    const auto busy = names_.count_except({idle, resting, pausing, waiting, suspect, backing_off});
+    const auto spare = in_.terms.active_max - std::min(busy, in_.terms.active_max);
+    if (lane.served >= places_per_spare * spare || lane.prepared >= claims_.window()
+        || (!lane.has_callers && lane.served - lane.running >= in_transit_max))
+      return false;
+    if (one->current->is_allowed)
+      life_.prepare(one, now);
+    else
+      names_.move(one, claiming, now);
+    return true;
+  }
+
+  bool run(name_place one, instant now) {
+    auto& message = *one->current;
+    const auto& lane = *message.lane;
+    const auto cost = std::clamp(lane.cost, thread_slice / handlers_max, thread_slice);
+    const auto share = thread_slice * static_cast<interval::rep>(in_.terms.threads)
+                       / static_cast<interval::rep>(names_.lanes_in(ready));
+    if (lane.charged > interval{0} && lane.charged + cost > share)
+      return false;
+    UNDERSTUDY_ASSERT(in_.is_held && !one->home->closes, "a handler begins in an open slot");
+    if (!one->actor)
+      life_.start_actor(*one);
+    names_.move(one, running, now);
+    names_.charge(*one, cost);
+    message.work.age += now - std::exchange(message.aged, now);
+    one->actor->handle(message.work, in_.version);
+    return true;
+  }
+
+  void serve_blocked(instant now) {
+    const active_name* stuck = nullptr;
+    names_.serve_in_turns(blocked, [&](name_place one) {
+      const bool begins = one->actor->take_thread();
+      if (begins)
+        names_.move(one, running, now);
+      else if (one->actor->waits_in_vain())
+        stuck = &*one;
+      return begins;
+    });
+    if (!stuck)
+      clog_.reset();
+    else if (!clog_)
+      clog_ = clog{std::string{mail::kind_in(stuck->name)}, now};
+  }
+
+  void load_states() {
+    mail::read_states batch;
+    auto space = loads_.space();
+    auto& all = names_.list(loading);
+    for (auto i = all.begin(); i != all.end() && !space.is_full(); ++i) {
+      batch.names.push_back(i->name);
+      space.add(i->name.size());
+      i->asked = batch.names.size();
+    }
+    loads_.ask(batch, in_.known, in_.terms.lease,
+               [this](expected<mail::read_states::reply> got, instant now) {
+                 names_.each_asked(loading, [&](name_place one, std::size_t position) {
+                   if (got && position < got->states.size())
+                     on_loaded(one, std::move(got->states[position]), now);
+                 });
+               });
+  }
+
+  /// Only a name that is always on has no message.
+  void on_loaded(name_place one, std::optional<mail::payload> state, instant now) {
+    one->attempt.loaded.emplace(std::move(state));
+    if (one->current)
+      return life_.prepare(one, now);
+    if (in_.is_held && !one->home->closes)
+      life_.start_actor(*one);
+    life_.proceed(one, now);
+  }
+
+  host_context& in_;
+  name_table& names_;
+  name_lifecycle& life_;
+  const host_claims& claims_;
+  mail::channel loads_{in_.calls};
+  std::optional<clog> clog_;
+  bool is_probing_ = false;
+};
+
+} // namespace understudy::structures::detail
