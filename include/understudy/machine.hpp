@@ -184,6 +184,16 @@ template <class... Rs> struct listed {
 
   static constexpr std::array<std::uint32_t, size> versions() { return {since_of<Rs>...}; }
 
+  static constexpr std::uint32_t newest() { return std::max({std::uint32_t{1}, since_of<Rs>...}); }
+
+  /// Returns the length of the list in `version`.
+  static constexpr std::uint16_t size_in(std::uint32_t version) {
+    auto length = static_cast<std::uint16_t>(size);
+    while (length > 0 && versions()[length - 1U] > version)
+      --length;
+    return length;
+  }
+
   static std::string name_at(std::size_t position) {
     const std::array<const std::type_info*, size> types{&typeid(Rs)...};
     return position < size ? readable_name(*types[position]) : "an unknown command";
@@ -244,7 +254,7 @@ concept answers_queries = detail::queries_traits<M>::template answered_by<M>;
 /// none is newer than `machine_version`.
 template <class M>
 concept counts_versions
-    = version_of<M> > 0 && detail::commands_traits<M>::grows_up_to(version_of<M>);
+    = version_of<M> > 0 && detail::commands_traits<M>::grows_up_to(detail::newest_since<M>);
 
 /// The state machine can be copied, encoded and decoded.
 template <class M>
@@ -427,7 +437,7 @@ template <class M> struct command_checker {
 template <class M, class C = void>
 [[nodiscard]] expected<void> check_in_list(const bytes& encoded) {
   if (const auto needs = needs_in_list<M>(encoded);
-      needs.type > version_of<M> || needs.fields > newest_fields<M>)
+      needs.type > newest_since<M> || needs.fields > newest_fields<M>)
     return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
   command_checker<M> check;
   if constexpr (std::is_void_v<C>)
@@ -460,7 +470,7 @@ template <class M>
       if constexpr (requires { what.lacks_news(found); })
         if (how.wants_news && what.lacks_news(found))
           return fail(errc::busy);
-      return wire::encode_layered(found, {version, newest_fields<M>, order});
+      return wire::encode_layered(found, {version, any_fields, order});
     } catch (const refusal& refused) {
       return fail(errc::rejected, refused.what());
     }
@@ -518,8 +528,7 @@ template <single_machine M>
                                             bytes_pool* pool = nullptr) {
   const auto apply = [&](const auto& what) -> expected<bytes> {
     try {
-      return wire::detail::encode_result(detail::apply_to(machine, what, at),
-                                         {version, detail::newest_fields<M>}, pool);
+      return wire::detail::encode_result(detail::apply_to(machine, what, at), {version}, pool);
     } catch (const refusal& refused) {
       return detail::error_of(refused);
     }

@@ -127,10 +127,9 @@ template <lists_messages Kind> constexpr void explain_kind() {
     static_assert(never<Kind>, "the kind needs a default constructor, and must be movable");
   else if constexpr (!wire::codable<Kind>)
     static_assert(never<Kind>, "the kind has no serialize: add one with all its fields");
-  else if constexpr (!list_traits<messages>::grows_up_to(version_of<Kind>)
-                     || version_of<Kind> < since_of<Kind>)
-    static_assert(never<Kind>, "`messages` must be listed in the order of their versions, and no "
-                               "`since` may exceed the kind's `machine_version`");
+  else if constexpr (!list_traits<messages>::grows_up_to(any_fields))
+    static_assert(never<Kind>, "`messages` must be listed in the order of their versions: write "
+                               "`static constexpr std::uint32_t since = N;` in the new message");
   else
     explain_messages(messages{});
 }
@@ -157,7 +156,10 @@ void list_kind([[maybe_unused]] wire::detail::layout_writer& to,
 }
 
 template <class K>
-inline constexpr kind_outline outline_of_kind{list_kind<K>, since_of<K>, version_of<K>};
+inline constexpr kind_outline outline_of_kind{
+    list_kind<K>, since_of<K>,
+    std::max({version_of<K>, since_of<K>, list_traits<typename K::messages>::newest()}),
+    list_traits<typename K::messages>::size};
 
 /// The `state_answerer` of the kind `K`. Exceptions of the kind's code propagate. Equal replies get
 /// equal bytes, because callers compare their tags.
@@ -168,7 +170,7 @@ template <class K>
     if (!state)
       return tl::unexpected{state.error()};
     return [own = std::make_shared<const K>(std::move(*state))](const bytes& asked) {
-      return answer_in_list(*own, asked, {}, version_of<K>, wire::item_order::sorted);
+      return answer_in_list(*own, asked, {}, any_fields, wire::item_order::sorted);
     };
   } else {
     return {};

@@ -52,7 +52,7 @@ inline constexpr bool sees_session
 template <class M, class... Cs>
 [[nodiscard]] constexpr std::uint32_t sessions_since_of(commands<Cs...>) {
   if constexpr (requires { M::sessions_since; }) {
-    static_assert(M::sessions_since >= 1 && M::sessions_since <= version_of<M>,
+    static_assert(M::sessions_since >= 1 && M::sessions_since <= newest_since<M>,
                   "`sessions_since` must be from 1 to `machine_version`");
     return M::sessions_since;
   } else {
@@ -109,6 +109,28 @@ template <class M> [[nodiscard]] std::vector<std::string> outdated_in(std::uint3
   return {outdated_line("the structure", version, version_of<M>, step_to_use(version_of<M>))};
 }
 
+/// Returns true if `counts[position]` covers a command of that list.
+[[nodiscard]] inline bool is_counted(const bytes& command, std::span<const std::uint16_t> counts,
+                                     std::size_t position) {
+  const auto parts = wire::split_request(command.view());
+  return position < counts.size() && (!parts || parts->tag < counts[position]);
+}
+
+template <class M>
+inline constexpr command_table single_commands{
+    [](std::uint32_t version) {
+      return std::vector<std::uint16_t>{0, commands_traits<M>::size_in(version)};
+    },
+    [](const bytes& command, std::uint32_t, std::span<const std::uint16_t> counts) {
+      return is_counted(command, counts, 1);
+    }};
+
+/// Returns true if no `since` of `M` names a version above `newest`.
+template <class M> [[nodiscard]] constexpr bool ends_at(std::uint32_t newest) {
+  return commands_traits<M>::grows_up_to(newest)
+         && (states_version<M> || sessions_since_of<M>(typename M::commands{}) <= newest);
+}
+
 template <class M> [[nodiscard]] machine_kind describe_kind() {
   if constexpr (combined_machine<M>)
     return combination<M>::describe_kind();
@@ -125,7 +147,9 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .check = check_command<M>,
             .name_of = command_name<M>,
             .sessions_since = sessions_since_of<M>(typename M::commands{}),
-            .outdated_in = outdated_in<M>};
+            .outdated_in = outdated_in<M>,
+            .commands = single_commands<M>,
+            .common_from = common_from<M>};
 }
 
 template <class R> void list_request(wire::detail::layout_writer& to, std::uint32_t version) {

@@ -21,6 +21,7 @@
 #include <understudy/service/service_options.hpp>
 #include <understudy/understudy.hpp>
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <source_location>
@@ -136,7 +137,7 @@ namespace detail {
                                                   const application& what);
 
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::shared_ptr<service_thread>>
-start_application(caf::actor_system& system, service_options options, application what);
+start_application(caf::actor_system& system, service_options options, const application& what);
 
 template <class M> [[nodiscard]] application application_of(M first, service_starter<M> start) {
   const auto metrics = std::make_shared<kept_metrics>();
@@ -175,19 +176,43 @@ template <state_machine M>
 struct actors_options {
   std::vector<std::string> offers = {}; ///< as in `admin_options`, such as `cart/add`
   service_options service = {};
+  /// As `host_options::service_version`, for a service without a combined machine.
+  std::uint32_t version = 0;
 };
 
+namespace detail {
+
+template <class... Kinds> struct actors_service {
+  using machine = typename hosting<Kinds...>::machine;
+  using kinds = type_list<Kinds...>;
+};
+template <combined_machine M, class... Kinds> struct actors_service<M, Kinds...> {
+  using machine = M;
+  using kinds = type_list<Kinds...>;
+};
+
+template <class M, class... Kinds, class... Shared>
+[[nodiscard]] int run_kinds(type_list<Kinds...>, int argc, char** argv, actors_options options,
+                            Shared&... shared) {
+  auto& admin = options.service.admin;
+  admin.api = describe<M, Kinds...>(json_form::readable);
+  admin.offers.insert(admin.offers.end(), options.offers.begin(), options.offers.end());
+  const auto start = [&](service<M>& here) {
+    here.template host<Kinds...>({.service_version = options.version}, std::ref(shared)...);
+  };
+  return run_service<M>(argc, argv, start, std::move(options.service));
+}
+
+} // namespace detail
+
 /// `run_service` for a service that consists of named actors: see `service::host`. Its state
-/// machine is `mailboxes`, and its ports use `json_form::readable`.
+/// machine is `mailboxes`, or a combined machine that precedes the kinds. Its ports use
+/// `json_form::readable`.
 template <class... Kinds, class... Shared>
 [[nodiscard]] int run_actors(int argc, char** argv, actors_options options = {}, Shared... shared) {
-  using machine = typename detail::hosting<Kinds...>::machine;
-  auto& admin = options.service.admin;
-  admin.api = describe<machine, Kinds...>(json_form::readable);
-  admin.offers.insert(admin.offers.end(), options.offers.begin(), options.offers.end());
-  const auto start
-      = [&](service<machine>& here) { here.template host<Kinds...>({}, std::ref(shared)...); };
-  return run_service<machine>(argc, argv, start, std::move(options.service));
+  using types = detail::actors_service<Kinds...>;
+  return detail::run_kinds<typename types::machine>(typename types::kinds{}, argc, argv,
+                                                    std::move(options), shared...);
 }
 
 /// The result of `start_service`. Thread-safe. Its last copy stops the service and waits for that,

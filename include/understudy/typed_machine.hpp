@@ -30,7 +30,14 @@ template <state_machine M> class typed_machine final : public machine_port {
   using code = detail::machine_code<M>;
 
 public:
-  explicit typed_machine(M machine) : machine_{std::move(machine)} {}
+  explicit typed_machine(M machine) : machine_{std::move(machine)} {
+    static_assert(detail::ends_at<M>(version_of<M>),
+                  "a `since` is above the version of the state machine: write `using versions = "
+                  "understudy::service_version<N>;` with that number");
+    static_assert(
+        !detail::is_structure<M> || !detail::has_service_version<M>,
+        "a structure has its own versions: declare service_version in a combined machine");
+  }
 
   [[nodiscard]] const M& get() const { return machine_; }
 
@@ -79,6 +86,7 @@ public:
     detail::list_requests(commands<>{}, to, version);
     detail::list_requests(queries<>{}, to, version);
     to.close();
+    to.limit_marks({detail::own_fields<M>, detail::has_service_version<M>});
     to.open();
     code::list_types(machine_, to, version);
     to.close();
@@ -98,7 +106,7 @@ public:
 
 private:
   M machine_;
-  wire::field_versions versions_{.used = 1, .known = detail::newest_fields<M>};
+  wire::field_versions versions_{.used = 1, .known = detail::own_fields<M>};
 };
 
 template <state_machine M> [[nodiscard]] std::unique_ptr<machine_port> make_port(M machine = {}) {

@@ -24,7 +24,7 @@ class keeper_work final : public shell_work<replica> {
 public:
   keeper_work(keeper_actor& self, keeper_task task)
       : shell_work{self, std::move(task.shared), std::move(task.state)}, keeper_{self},
-        polling_{task.poll_limit} {}
+        polling_{task.poll_limit}, sums_{std::move(task.sums)} {}
 
   [[nodiscard]] caf::behavior handlers() {
     return handlers_for<shell_handle<>>().or_else(keeper_.own_handlers());
@@ -45,6 +45,9 @@ private:
   }
 
   void settled() override {
+    if (const auto& own = part<replica>(); sums_ && !own.stopped())
+      if (const auto& sums = own.sums())
+        sums_->offer(*sums);
     while (!has_mail(keeper_) && polling_.polls(now()))
       std::this_thread::yield();
     if (has_mail(keeper_)) // it may be for a handler of the application
@@ -52,10 +55,15 @@ private:
   }
 
   void closing() override { keeper_.node_closes(); }
-  void ending() override { keeper_.actor_ends(); }
+  void ending() override {
+    if (sums_)
+      sums_->store();
+    keeper_.actor_ends();
+  }
 
   keeper_actor& keeper_;
   polling_rule polling_;
+  std::shared_ptr<detail::sum_file> sums_;
 };
 
 UNDERSTUDY_SEAM keeper_actor::keeper_actor(caf::actor_config& config,

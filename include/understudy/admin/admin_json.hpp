@@ -46,6 +46,9 @@ namespace understudy::web {
                      {"applied", report.applied.value},
                      {"problem", report.problem},
                      {"why_not_voter", report.why_not_voter}};
+    for (const auto& one : report.decisions)
+      if (one.text.starts_with(reported_decision::remark))
+        row["report"]["remarks"].push_back(one.text.substr(reported_decision::remark.size()));
   }
   return status;
 }

@@ -112,6 +112,8 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"leader_zone", s.leader_zone},
       {"unmet_wishes", s.unmet_wishes},
       {"update_steps", s.update_steps},
+      {"remarks", s.remarks},
+      {"service_version", s.service_version},
       {"zones", detail::as_json(s.zones)},
       {"members", std::move(members)},
       {"source", detail::as_text(s.source)},

@@ -41,6 +41,7 @@ class node_actors;
 namespace detail {
 class open_endings;
 class node_guests;
+class state_checks;
 class view_shelf;
 
 /// The public calls that end a node.
@@ -88,6 +89,10 @@ struct node_body : std::enable_shared_from_this<node_body> {
   [[nodiscard]] std::shared_ptr<detail::view_shelf> views() const;
   void wake_replica() const;
   void note_service(bool draining, const std::string& application_problem) const;
+  /// Replaces the remarks of one host of named actors in the status.
+  void note_host(const void* host, std::vector<std::string> remarks, bool has_one_version) const;
+  /// Returns null for a client.
+  [[nodiscard]] std::shared_ptr<detail::state_checks> checks() const;
 
   void subscribe(caf::actor who, bool with_state = false) const;
   void before_leave(const caf::actor& who, interval limit) const;

@@ -29,6 +29,7 @@ struct hosted_machine {
   caf::message_handler (*handlers)(request_taker&) = nullptr;
   any_actor (*spawn_keeper)(caf::actor_system&, std::shared_ptr<keeper_task>, bool detached)
       = nullptr;
+  std::shared_ptr<detail::state_checks> checks = nullptr; ///< null: it begins without any
 };
 
 /// See `spawn_node`.

@@ -152,6 +152,9 @@ struct configuration {
       serialize_zones(archive, *this);
     if (protocol_version >= layouts_since)
       archive(layout, layout_votes);
+    if (protocol_version >= detail::command_counts_since)
+      for (auto& one : layout_votes)
+        archive(one.commands);
   }
   template <class Archive> void load(Archive& archive) {
     archive(cluster);
@@ -166,6 +169,9 @@ struct configuration {
       throw std::range_error{"announces zones, but names none"};
     if (protocol_version >= layouts_since)
       archive(layout, layout_votes);
+    if (protocol_version >= detail::command_counts_since)
+      for (auto& one : layout_votes)
+        archive(one.commands);
   }
 
   /// Clears all fields that name a zone.

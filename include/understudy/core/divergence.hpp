@@ -7,6 +7,7 @@
 #include <understudy/core/ids.hpp>
 
 #include <cstdint>
+#include <string>
 
 namespace understudy {
 
@@ -24,7 +25,8 @@ struct digest_sum {
   template <class Archive> void serialize(Archive& archive) { archive(index, sum); }
 };
 
-/// Another member has applied other commands, or has got other replies, than this node.
+/// Another member has applied other commands, or has got other replies, than this node. If `peer`
+/// is this node, it has replayed the entries with other replies than in its previous run.
 struct divergence {
   member_id peer = {};
   log_index first = {}; ///< at least one entry from `first` to `last` differs
@@ -32,5 +34,17 @@ struct divergence {
 
   friend bool operator==(const divergence&, const divergence&) = default;
 };
+
+namespace detail {
+
+/// Describes a node's divergence from its previous run.
+[[nodiscard]] inline std::string changed_replay(const divergence& found) {
+  return "this build has replayed the entries " + std::to_string(found.first.value) + " to "
+         + std::to_string(found.last.value)
+         + " with other replies than their callers got. Start the previous build before the next "
+           "snapshot, and change a rule of apply only with a new version";
+}
+
+} // namespace detail
 
 } // namespace understudy

@@ -44,6 +44,7 @@ struct name_query {
   interval timeout{0};                   ///< of the first read
   std::vector<std::uint64_t> known = {}; ///< the tags of the replies that the caller has
   interval wait{0};                      ///< maximum time to wait for another reply
+  const kind_outline* types = nullptr;
 };
 
 struct name_reply {

@@ -61,6 +61,15 @@ struct query_terms {
   read_at at = {};
   bool wants_news = false; ///< as in `machine_port::answer_news`
 };
+
+/// Compares the commands of this build with the `command_counts` of another build.
+struct command_table {
+  std::vector<std::uint16_t> (*counts_in)(std::uint32_t version) = nullptr;
+  /// Returns true if `counts` covers a command, and all commands that it carries.
+  bool (*is_within)(const bytes& command, std::uint32_t version,
+                    std::span<const std::uint16_t> counts)
+      = nullptr;
+};
 } // namespace detail
 
 /// The properties of a state machine type that need no instance.
@@ -83,6 +92,8 @@ struct machine_kind {
   /// Returns a line for each ready-made structure that is behind its newest version, while the
   /// cluster uses `version`.
   std::vector<std::string> (*outdated_in)(std::uint32_t version) = nullptr;
+  detail::command_table commands = {};
+  std::uint32_t common_from = 0; ///< the first version that counts for the whole service; 0: none
 };
 
 /// The commands that one command has applied, in their order, each as if it had come by itself.

@@ -8,7 +8,7 @@
 /// with new commands, fields (wire/added_in.hpp) or behavior raises the version:
 ///
 /// \code
-///   static constexpr std::uint32_t machine_version = 2; // absent: 1
+///   using versions = understudy::service_version<2>; // absent: `machine_version`, or 1
 ///   struct discontinue {
 ///     static constexpr std::uint32_t since = 2; // absent: 1
 ///     ...
@@ -20,12 +20,46 @@
 /// function. A node also calls it before it reads a later snapshot. A new cluster starts with the
 /// version of its founder. docs/developing/evolving.md describes a whole release.
 
+#include <algorithm>
 #include <cstdint>
 #include <type_traits>
 
 namespace understudy {
 
+/// A row of `service_version` for a released service whose members or kinds have counted their own
+/// versions. `First` is above all of those, and never changes.
+template <std::uint32_t First> struct one_version_from {};
+
 namespace detail {
+
+template <class Row> inline constexpr std::uint32_t first_common = 1;
+template <std::uint32_t First>
+inline constexpr std::uint32_t first_common<one_version_from<First>> = First;
+
+} // namespace detail
+
+/// As `using versions`: each mark and each `since` of the service names this number, also in its
+/// members and its kinds. A combined machine can have `Rows`: see combined/version_table.hpp.
+template <std::uint32_t Version, class... Rows> struct service_version {
+  static_assert(Version >= 1, "the first version is 1");
+
+  static constexpr std::uint32_t newest = Version;
+  static constexpr std::uint32_t common_from
+      = std::max({std::uint32_t{1}, detail::first_common<Rows>...});
+};
+
+namespace detail {
+
+template <class M>
+concept has_service_version = requires { M::versions::common_from; };
+
+/// The first version that counts for the whole service `M`, or 0.
+template <class M> inline constexpr std::uint32_t common_from = 0;
+template <has_service_version M>
+inline constexpr std::uint32_t common_from<M> = M::versions::common_from;
+
+template <class M>
+concept states_version = std::is_pointer_v<decltype(&M::machine_version)>;
 
 /// `M` is a combined machine without a `machine_version` of its own.
 template <class M>
@@ -34,13 +68,15 @@ concept has_version_of_table = requires { typename M::combined_tags; }
 
 } // namespace detail
 
-/// The newest state machine version that this build supports: `M::machine_version`, by default 1.
-/// The default of a combined machine is the last version in its table.
+/// The newest state machine version that this build supports: its `service_version`, its
+/// `machine_version`, or 1. The default of a combined machine is the last version in its table.
 template <class M>
 inline constexpr std::uint32_t version_of = [] {
-  if constexpr (detail::has_version_of_table<M>)
+  if constexpr (detail::has_service_version<M>)
+    return M::versions::newest;
+  else if constexpr (detail::has_version_of_table<M>)
     return M::versions::newest > M::machine_version ? M::versions::newest : M::machine_version;
-  else if constexpr (requires { requires std::is_pointer_v<decltype(&M::machine_version)>; })
+  else if constexpr (detail::states_version<M>)
     return std::uint32_t{M::machine_version};
   else
     return std::uint32_t{1};
@@ -86,10 +122,19 @@ concept holds_foreign_fields
 /// Stands for the fields of all versions that a build's types have.
 inline constexpr std::uint32_t any_fields = UINT32_MAX;
 
-/// The newest version that `added_in` may name in the types of `M`. For a structure, only the
-/// version table of its combined machine knows that.
+/// The newest version that a `since` may name in `M`. Without a `machine_version`, only the
+/// service knows that, and checks it.
 template <class M>
-inline constexpr std::uint32_t newest_fields = holds_foreign_fields<M> ? any_fields : version_of<M>;
+inline constexpr std::uint32_t newest_since = states_version<M> ? version_of<M> : any_fields - 1;
+
+/// The newest version that `added_in` may name in the types of `M`, if `M` counts its own versions.
+/// For a structure, only the version table of its combined machine knows that.
+template <class M>
+inline constexpr std::uint32_t own_fields = holds_foreign_fields<M> ? any_fields : version_of<M>;
+
+/// The newest version that `added_in` may name in the types of `M`, in any service.
+template <class M>
+inline constexpr std::uint32_t newest_fields = states_version<M> ? own_fields<M> : any_fields;
 
 } // namespace detail
 

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace understudy {
@@ -25,6 +26,9 @@ struct page_urls {
 
 /// A decision about seats, as a sentence.
 struct reported_decision {
+  /// Begins a remark of the member's status. It travels as a decision, which all releases can read.
+  static constexpr std::string_view remark = "remark: ";
+
   interval age{0};
   std::string text = {};
 };

@@ -341,7 +341,7 @@ struct compare_digests {
   digest_report theirs = {};
 };
 
-/// The result of `compare_digests`.
+/// The result of `compare_digests`. Without a `peer`, a replay differs from the previous run.
 struct digests_compared {
   member_id peer = {};
   digest_report own = {}; ///< for `peer`, unless it is empty

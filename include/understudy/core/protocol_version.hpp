@@ -52,6 +52,9 @@ namespace detail {
 /// The first version in which an absent voter loses its seat at once. It has `shutdown_report`, and
 /// the setting `keep_seats`.
 inline constexpr std::uint32_t quick_seats_since = 10;
+/// The first version whose members vote on a layout without its queries, and declare their
+/// commands.
+inline constexpr std::uint32_t command_counts_since = 10;
 } // namespace detail
 
 /// The first version with `stop_report` and `silence_report`. Other members need not know it.

@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 namespace understudy::wire::detail {
 class layout_writer;
@@ -20,7 +21,7 @@ struct recorded_layout {
   static constexpr std::size_t bytes_max = 256 << 10;
 
   std::uint32_t version = 0; ///< of the state machine, or of the kinds. 0: there is no layout
-  std::uint64_t digest = 0;  ///< of the other two fields
+  std::uint64_t digest = 0;  ///< equal for builds that agree
   bytes types = {};
 
   friend bool operator==(const recorded_layout&, const recorded_layout&) = default;
@@ -28,10 +29,15 @@ struct recorded_layout {
   template <class Archive> void serialize(Archive& archive) { archive(version, digest, types); }
 };
 
-/// The layout that a member has, while the cluster waits for all members to agree.
+/// The number of commands of a combined machine itself, and then of each member in its version. A
+/// single machine counts as an adopted member. Empty: the numbers are unknown.
+using command_counts = std::vector<std::uint16_t>;
+
+/// The layout that a member has, while it differs from the record.
 struct layout_vote {
   member_id who = {};
-  std::uint64_t digest = 0;
+  std::uint64_t digest = 0;     ///< 0: the member proposes no new record
+  command_counts commands = {}; ///< a configuration stores them from `command_counts_since` on
 
   friend bool operator==(const layout_vote&, const layout_vote&) = default;
 
@@ -42,7 +48,22 @@ struct layout_vote {
 struct kind_outline {
   void (*list)(wire::detail::layout_writer& to, std::uint32_t version) = nullptr;
   std::uint32_t since = 1;
-  std::uint32_t version = 1;
+  std::uint32_t version = 1; ///< without its marks, which only `list` shows
+  std::size_t messages = 0;
+};
+
+/// `mailboxes` keeps only a digest of each host's kind. So that digest has the number of messages,
+/// behind a tag that the digests of release 0.7.0 lack.
+struct kind_digest {
+  static constexpr std::uint64_t tag = 0xC0DE;
+
+  [[nodiscard]] static std::uint64_t of(std::uint64_t digest, std::uint64_t messages) {
+    return tag << 48 | messages << 32 | (digest & UINT32_MAX);
+  }
+  /// An older host counts as having all messages.
+  [[nodiscard]] static std::uint16_t messages_in(std::uint64_t digest) {
+    return static_cast<std::uint16_t>(digest >> 48 == tag ? digest >> 32 : UINT16_MAX);
+  }
 };
 
 } // namespace understudy::detail

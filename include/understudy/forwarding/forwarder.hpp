@@ -25,6 +25,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/command_copies.hpp>
+#include <understudy/forwarding/command_gate.hpp>
 #include <understudy/forwarding/draining.hpp>
 #include <understudy/forwarding/duplicate_filter.hpp>
 #include <understudy/forwarding/fresh_data.hpp>
@@ -213,7 +214,7 @@ public:
   }
 
   void on(digests_compared& m, instant, outbox&) {
-    if (m.difference)
+    if (m.difference && m.peer)
       reads_.note_difference(m.peer);
   }
 
@@ -614,14 +615,15 @@ private:
     if (!written || c.settling || !options_.since_of)
       return true;
     const auto since = options_.since_of(written->body);
-    if (since > version_ && view().term_committed)
-      calls_.end_attempt(
-          id,
-          fail(errc::version_not_in_use, "the command needs version " + std::to_string(since)
-                                             + " of the state machine, but the cluster uses "
-                                             + std::to_string(version_)),
-          interval{0}, now);
-    return since <= version_;
+    const auto why = since <= version_
+                         ? gate_.refusal_of(written->body, view().committed.content)
+                         : failure{errc::version_not_in_use,
+                                   "the command needs version " + std::to_string(since)
+                                       + " of the state machine, but the cluster uses "
+                                       + std::to_string(version_)};
+    if (why && view().term_committed)
+      calls_.end_attempt(id, tl::unexpected{*why}, interval{0}, now);
+    return !why;
   }
 
   void serve(ticket id, call& c) {
@@ -698,6 +700,7 @@ private:
   call_tracker calls_;
   serving serving_;
   detail::command_copies copies_;
+  detail::command_gate gate_{self_, options_.commands};
   detail::successor_brake brake_{options_.suspect_after / 2, options_.brake_limit};
   detail::local_reads reads_;
   payload_pool payloads_;

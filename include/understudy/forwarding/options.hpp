@@ -3,6 +3,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
 
 #include <chrono>
@@ -82,6 +83,8 @@ struct forwarder_options {
   /// Internal: maximum time for which a leader slows a burst for the successor of a stopping voter.
   /// `spawn_node` sets it to `monitor.leave_limit`.
   interval brake_limit = std::chrono::seconds{10};
+  /// Internal: the commands of this build. `spawn_node` sets them.
+  detail::command_table commands = {};
 };
 
 /// Options of a client.

@@ -35,7 +35,7 @@ struct catalog_entry {
   /// Set for a message, because `mailboxes` accepts any bytes.
   expected<void> (*check)(const bytes& message) = nullptr;
   understudy::detail::state_answerer answer = nullptr;     ///< set for a query of a kind
-  const understudy::detail::kind_outline* types = nullptr; ///< set for a message
+  const understudy::detail::kind_outline* types = nullptr; ///< set for a kind
   understudy::detail::command_opener open = nullptr;       ///< set for a command with parts
 
   /// Returns true for a message or a query of a kind.

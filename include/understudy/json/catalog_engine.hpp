@@ -116,7 +116,8 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::query,
                    .since = row.since,
-                   .answer = row.answer},
+                   .answer = row.answer,
+                   .types = row.types},
                   row.queries, service.shown);
     }
     return made;

@@ -128,7 +128,7 @@ inline constexpr auto member_rows<M, Described>
 
 /// Fails unless a host of `Kind` can decode the message.
 template <class Kind> [[nodiscard]] expected<void> check_message(const bytes& encoded) {
-  return dispatch<void>(typename Kind::messages{}, encoded.view(), "the message", version_of<Kind>,
+  return dispatch<void>(typename Kind::messages{}, encoded.view(), "the message", any_fields,
                         [](const auto&) { return expected<void>{}; });
 }
 

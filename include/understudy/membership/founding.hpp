@@ -44,7 +44,7 @@ namespace understudy {
   first.machine_version = options.self.machine_version;
   first.protocol_version = protocol_to_use(options.self.protocol_version);
   if (options.types.list)
-    first.layout = options.types.layout_in(first.machine_version);
+    first.layout = detail::layout_for(first, options.types);
   fit_to_protocol(first);
   return first;
 }

@@ -21,6 +21,7 @@
 #include <understudy/typed_machine.hpp>
 
 #include <concepts>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,6 +42,8 @@ public:
   [[nodiscard]] virtual log_time now() const = 0;
   [[nodiscard]] virtual const std::vector<std::string>& warnings() const = 0;
   virtual expected<void> host(std::vector<hosted_kind> kinds, const host_options& options) = 0;
+  virtual expected<void> begin_update(std::uint32_t machine_version) = 0;
+  virtual expected<void> finish_update() = 0;
   virtual expected<void> advance(interval length) = 0;
   virtual expected<reply> call(member_route to, expected<request_body> what) = 0;
   virtual expected<bytes> send(expected<mail::letter> what, bool wants_answer, idempotency_key key)
@@ -102,6 +105,18 @@ public:
                                     const structures::host_options& options = {}) {
     return bench_->host(std::move(kinds), options);
   }
+
+  // -- an update ----------------------------------------------------------------------------------
+
+  /// Runs this build as if the cluster still used the previous version, if there is one. It must be
+  /// the first call.
+  [[nodiscard]] expected<void> begin_update() {
+    constexpr bool stays = understudy::detail::is_structure<M> || version_of<M> == 1;
+    return bench_->begin_update(stays ? version_of<M> : version_of<M> - 1);
+  }
+
+  /// Switches to the version of this build, as `nodectl finish-update` does.
+  [[nodiscard]] expected<void> finish_update() { return bench_->finish_update(); }
 
   // -- time ---------------------------------------------------------------------------------------
 

@@ -9,7 +9,9 @@
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/named/host/host_driver.hpp>
 
+#include <algorithm>
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -83,6 +85,22 @@ private:
   std::optional<thread> granted_;
 };
 
+/// Lets an actor reset the added fields that its handlers set before the switch.
+struct field_resets {
+  std::uint32_t until = 0; ///< the version of the service; 0: it declares none
+  /// The fields up to this version stay in commands and replies, which had their own counts.
+  std::uint32_t outside = 0;
+  std::function<void(wire::detail::type_lister*, std::uint32_t version)> report = {};
+
+  [[nodiscard]] static field_resets of(const mail::host_terms& terms, std::uint32_t cluster) {
+    if (!terms.has_one_version)
+      return {};
+    return {terms.version, terms.common_from == 0
+                               ? 0
+                               : std::clamp(cluster, terms.common_from - 1, terms.version - 1)};
+  }
+};
+
 /// Only the last three fields change.
 struct host_link {
   mail::address name;
@@ -93,6 +111,7 @@ struct host_link {
   std::function<void(handler_step)> report_step = {};
   std::function<void(const std::string&)> warn = {};
   bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
+  field_resets resets = {};
   std::atomic<bool> is_discarded = false;
   handler_clock clock = {};
   thread_grant grant = {};

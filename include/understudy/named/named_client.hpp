@@ -65,7 +65,9 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
 [[nodiscard]] UNDERSTUDY_SEAM expected<bytes> body_of(expected<name_reply> got);
 
 /// Passes the stored state of a name to `then`, or none for a new name.
-UNDERSTUDY_SEAM void read_state(const caller<mailboxes>& from, const mail::address& name,
+UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from,
+                                const mail::address& name,
+                                const understudy::detail::kind_outline& types,
                                 const read_options& how, interval timeout,
                                 result_taker<std::optional<mail::payload>> then);
 
@@ -105,11 +107,11 @@ try_query(std::string_view name, const Q& what, const read_options& how = {},
     name_query made{.to = mail::address_of<K>(name),
                     .asked = understudy::detail::query_for(encode_kind_query<K>(what), how),
                     .answer = understudy::detail::open_state<K>,
-                    .wait = wait};
+                    .wait = wait,
+                    .types = &understudy::detail::outline_of_kind<K>};
     if (known)
-      made.known = {digest_of(
-          wire::encode_layered(*known, {version_of<K>, version_of<K>, wire::item_order::sorted})
-              .view())};
+      made.known
+          = {digest_of(wire::encode_layered(*known, {.order = wire::item_order::sorted}).view())};
     return made;
   } catch (const std::exception& e) {
     return fail(errc::rejected, std::string{"the query cannot be encoded: "} + e.what());
@@ -292,8 +294,9 @@ private:
 
   template <class K>
   [[nodiscard]] auto reading(std::string_view name, const read_options& how) const {
-    return [from = from_, address = mail::address_of<K>(name), how, limit = timeout_](auto then) {
-      detail::read_state(from, address, how, limit,
+    return [by = sender_, from = from_, address = mail::address_of<K>(name), how,
+            limit = timeout_](auto then) {
+      detail::read_state(*by, from, address, understudy::detail::outline_of_kind<K>, how, limit,
                          [then](const expected<std::optional<mail::payload>>& got) {
                            then(got ? mail::decode_state<K>(*got) : tl::unexpected{got.error()});
                          });

@@ -9,6 +9,7 @@
 #include <understudy/core/tools/fresh_seed.hpp>
 #include <understudy/following/actor/driving_actor.hpp>
 #include <understudy/named/calls/name_reader.hpp>
+#include <understudy/named/calls/reader_check.hpp>
 #include <understudy/named/calls/sender.hpp>
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/serving_actor.hpp>
@@ -40,6 +41,19 @@ public:
     waiting_.emplace_back(sender.newest(), std::move(then));
   }
 
+  /// The hosts raise the kinds only a moment after the switch of a service with one version. A
+  /// message that needs the new version does not wait for them.
+  void follow_switch(std::uint32_t needed) {
+    const auto first = source.body->kind().common_from;
+    if (needed <= raised_ || first == 0 || !source.body->lives)
+      return;
+    if (const auto used = source.body->status().machine_version; used >= std::max(needed, first)) {
+      raised_ = used;
+      raising_.submit(mail::raise_version{used}, std::chrono::seconds{10},
+                      [](const auto&, instant) {});
+    }
+  }
+
   [[nodiscard]] const char* name() const override { return "understudy.sender"; }
 
   mail::sender sender{*this, holder_id{understudy::detail::fresh_seed() | 1}};
@@ -55,6 +69,8 @@ private:
   }
 
   std::vector<std::pair<ticket, std::function<void()>>> waiting_;
+  mail::channel raising_{*this};
+  std::uint32_t raised_ = 1;
 };
 
 /// Runs queries and their callbacks, which must not delay the messages.
@@ -64,10 +80,24 @@ public:
 
   [[nodiscard]] const char* name() const override { return "understudy.reader"; }
 
+  /// Passes `got` on, unless this build would misread the state of `name`.
+  template <class T, class Then>
+  void check(const understudy::detail::kind_outline* types, const mail::address& name,
+             const query& how, expected<T> got, const Then& then) {
+    if (!types || source.body->accepts_types() || (!got && got.error().code != errc::undecodable))
+      return then(std::move(got));
+    check_.check(*types, name, how, clock().now(),
+                 [got = std::move(got), then](const expected<void>& good) {
+                   then(good.and_then([&] { return got; }));
+                 });
+  }
+
   name_reader reads{*this};
 
 private:
   instant step(instant now) override { return reads.step(now); }
+
+  reader_check check_{*this};
 };
 
 /// Thread-safe. Both actors end with this object, which each open call keeps.
@@ -115,13 +145,19 @@ UNDERSTUDY_SEAM std::shared_ptr<shared_sender> sender_for(caf::actor_system& sys
   });
 }
 
-UNDERSTUDY_SEAM void read_state(const caller<mailboxes>& from, const mail::address& name,
+UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from,
+                                const mail::address& name,
+                                const understudy::detail::kind_outline& types,
                                 const read_options& how, interval timeout,
                                 result_taker<std::optional<mail::payload>> then) {
   from.async({})
       .query(mail::read_states{{name}}, how, timeout)
-      .then([then = std::move(then)](const expected<mail::read_states::reply>& got) {
-        then(got.map([](const mail::read_states::reply& found) { return found.states.front(); }));
+      .then([&by, &types, name, how,
+             guarded = by.guarded(std::move(then))](const expected<mail::read_states::reply>& got) {
+        const auto state = got.map([](const auto& found) { return found.states.front(); });
+        by.reading.post([=, &types](reader_actor& in) {
+          in.check(&types, name, understudy::detail::query_for({}, how), state, guarded);
+        });
       });
 }
 
@@ -133,6 +169,7 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
                    types = by.source.first->accepts_types() ? nullptr : types,
                    guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
+    in.follow_switch(letter.body.version);
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
                   std::move(guarded), std::move(key), types);
   });
@@ -147,9 +184,12 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
                    guarded = by.guarded(std::move(then))](reader_actor& in) mutable {
     const auto on_stop
         = std::make_shared<std::optional<std::stop_callback<std::function<void()>>>>();
-    const auto number = in.reads.add(
-        std::move(asked), in.clock().now(),
-        [on_stop, end = std::move(guarded)](expected<name_reply> got) { end(std::move(got)); });
+    auto checked = [&in, on_stop, end = std::move(guarded), types = asked.types, to = asked.to,
+                    how = asked.asked](expected<name_reply> got) {
+      const auto* used = got && !got->body ? nullptr : types;
+      in.check(used, to, how, std::move(got), end);
+    };
+    const auto number = in.reads.add(std::move(asked), in.clock().now(), std::move(checked));
     if (stop.stop_possible())
       on_stop->emplace(stop, [own, number] {
         own->reading.post([number](reader_actor& later) { later.reads.cancel(number); });

@@ -55,6 +55,9 @@ struct host_options {
   /// The names of this host wait for its lease even if its process seems to have ended. So a false
   /// alarm cannot make `is_held` true in two actors.
   bool keeps_lease = false;
+  /// The version of all kinds, with the effects of `understudy::service_version`. 0: that of the
+  /// combined machine, if it declares one.
+  std::uint32_t service_version = 0;
 };
 
 struct kind_options {

@@ -10,7 +10,10 @@
 #include <understudy/following/actor/driving_actor.hpp>
 #include <understudy/named/actor_activation.hpp>
 #include <understudy/named/host/host.hpp>
+#include <understudy/named/host_terms.hpp>
 #include <understudy/named/named_host.hpp>
+#include <understudy/replica/state_checks.hpp>
+#include <understudy/structures/mailboxes/stored_kinds.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -55,6 +58,7 @@ public:
   std::atomic<bool> has_stalled = false; ///< until the node has applied all committed entries
   /// While one of them is clogged, the host joins only if there is no other host.
   std::vector<std::weak_ptr<const blocking_pool>> pools;
+  understudy::detail::state_check kinds; ///< precedes each snapshot of the node
 
   [[nodiscard]] bool has_clogged_pool() const {
     return std::ranges::any_of(pools, [](const auto& weak) {
@@ -111,6 +115,7 @@ public:
     lane = understudy::detail::call_lane::hosts;
     auto terms = plan_->terms;
     terms.origin.node = source.body->lives ? source.body->id() : member_id{};
+    resets_ = field_resets::of(terms, source.body->status().machine_version);
     host_.emplace(static_cast<mail::host_driver&>(*this), lease_.token(), std::move(terms));
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations" // CAF 0.17 has no other way
@@ -131,6 +136,7 @@ public:
 
   void on_exit() override {
     host_.reset();
+    show({});
     plan_ = nullptr;
     stay_ = nullptr;
     driving_actor::on_exit();
@@ -175,6 +181,10 @@ private:
       tell([=, this] { host_->on_step(to, number, made, clock().now()); });
     };
     link->warn = [this, tell](const std::string& text) { tell([=, this] { warn(text); }); };
+    link->resets = resets_;
+    link->resets.report = [this, tell](wire::detail::type_lister* type, std::uint32_t version) {
+      tell([=, this] { host_->on_reset(type, version); });
+    };
     const auto& kind = kind_of(what.name);
     const auto actor
         = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
@@ -192,6 +202,15 @@ private:
   [[nodiscard]] lease_state lease() const override { return {lease_.time_left(), *plan_->lapses}; }
 
   void warn(const std::string& text) override { plan_->warn(text); }
+
+  void show(const std::vector<std::string>& remarks) override {
+    if (source.body)
+      source.body->note_host(this, remarks, resets_.until > 0);
+  }
+
+  [[nodiscard]] std::uint32_t cluster_version() const override {
+    return source.body->lives ? source.body->status().machine_version : 0;
+  }
 
   void record(const mail::timed_work& of, const attempt_record& what) override {
     const auto& kind = kind_of(of.of.name);
@@ -219,63 +238,9 @@ private:
   singleton_lease lease_;
   /// Each named actor has a copy until its end, which follows that of its blocking handler.
   std::shared_ptr<const void> stay_ = source.body->guests->begin_stay();
+  field_resets resets_;
   std::optional<mail::host> host_;
 };
-
-[[nodiscard]] inline complaint check(const host_options& o) {
-  using namespace std::chrono_literals;
-  return first_of(
-      {check_duration("lease", o.lease, 100ms), check_duration("handle_limit", o.handle_limit, 1ms),
-       check_duration("idle_limit", o.idle_limit), check_duration("stop_limit", o.stop_limit),
-       check_range("active_max", o.active_max, 1, 10'000'000)});
-}
-
-[[nodiscard]] inline complaint check(const kind_options& o) {
-  for (const auto pause : o.pauses)
-    if (auto bad = check_duration("a time in pauses", pause))
-      return bad;
-  return first_of({check_range("attempts", o.attempts, 1, 1'000'000),
-                   check_range("threads_max", o.threads_max, 1, 10'000)});
-}
-
-/// Checks the arguments of `spawn_host`. The result has no `origin` yet.
-[[nodiscard]] inline expected<mail::host_terms>
-terms_for(const std::vector<hosted_kind>& kinds, host_options options,
-          std::optional<interval> service_stop_limit = {}) {
-  if (options.stop_limit == stop_limit_default)
-    options.stop_limit
-        = std::min(service_stop_limit.value_or(std::chrono::seconds{5}), duration_max);
-  if (auto bad
-      = first_of({check(options), check_range("the number of kinds", kinds.size(), 1, 1'000)}))
-    return fail(errc::invalid_option, std::move(*bad));
-  mail::host_terms terms{options.lease, options.handle_limit, options.idle_limit,
-                         options.stop_limit, options.active_max};
-  terms.queued_max = std::max(options.active_max, mail::batch_max);
-  for (const auto& one : kinds) {
-    if (terms.kinds.contains(one.name))
-      return fail(errc::invalid_option, "two kinds have the name " + one.name);
-    terms.version = std::max(terms.version, one.version);
-    if (const auto bad = check(one.options))
-      return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
-    terms.kinds[one.name] = {one.options.attempts, one.options.pauses, one.options.retries_errors};
-    for (const auto& name : one.options.always_on)
-      terms.always_on.push_back(one.name + "/" + name);
-  }
-  return terms;
-}
-
-/// Returns the types of the kinds, and warns of the fields that they leave out.
-[[nodiscard]] inline std::vector<kind_types> types_of(const std::vector<hosted_kind>& kinds,
-                                                      std::uint32_t version, bool overrides,
-                                                      const log_sink& warn) {
-  std::vector<kind_types> all;
-  for (const auto& one : kinds)
-    if (one.types)
-      all.push_back({one.name, {one.types->list, overrides}, one.types->since, version});
-  for (const auto& one : all)
-    std::ranges::for_each(one.types.omitted_fields(), std::cref(warn));
-  return all;
-}
 
 /// Returns the function that takes the warnings of a host, from any thread.
 [[nodiscard]] inline log_sink host_log(const log_sink& chosen, const node_body& on) {
@@ -340,7 +305,9 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
     look_for_progress(plan->source, admission, call.deadline);
     return own.refuse_call({errc::rejected, "the node applies no entries"});
   }
-  const auto take = [=](const expected<answered<fencing_token>>& got) {
+  const auto take = [=](const expected<answered<fencing_token>>& result) {
+    const auto got
+        = result.map_error([&](const failure& why) { return with_remedy(why, plan->terms); });
     if (joins)
       admission->on_join(got ? failure{} : got.error());
     own.take_result(
@@ -374,7 +341,7 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   using namespace std::chrono_literals;
   auto& guests = *from.body().guests;
   const auto service = guests.service();
-  auto terms = terms_for(kinds, options, service.stop_limit);
+  auto terms = terms_for(kinds, options, from.body().kind(), service.stop_limit);
   if (!terms)
     return tl::unexpected{std::move(terms.error())};
   terms->origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
@@ -391,6 +358,10 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
     plan->admission->pools.push_back(one.pool);
   guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{
       plan->admission, &plan->admission->obstacle});
+  plan->admission->kinds = check_of_kinds(plan->terms.types, from.route().value_or(0));
+  if (const auto checks = from.body().checks())
+    checks->add(std::shared_ptr<const understudy::detail::state_check>{plan->admission,
+                                                                       &plan->admission->kinds});
   singleton_lock lock{handler_for(system, lease_source{from}), options.lease,
                       std::bind_front(send_host_call, plan), host_lapse_limit, plan->lapses};
   const auto spawn = [&system, plan](singleton_lease lease) {

@@ -220,7 +220,7 @@ public:
   template <actor_kind To = K, class M>
   void send(std::string_view to, const M& what, interval delay = {}) const {
     if (auto* effects = own_->effects_of("send"))
-      effects->letters.push_back(letter_to<To>(to, what, std::max(delay, interval{0})));
+      effects->letters.push_back(letter<To>(to, what, std::max(delay, interval{0})));
   }
 
   /// Applies a command in the entry that stores the result of the open message. `To` is the
@@ -230,14 +230,14 @@ public:
   /// effect, and the attempt has failed. So all but the last need members with a cheap `freeze`.
   /// One command needs version 3 of `mailboxes`, and several need version 4.
   template <class To = void, class Command> void submit(const Command& what) const {
-    own_->submit(detail::submission_of<To>(what),
+    own_->submit(own_->in_version(what, true, detail::submission_of<To, Command>),
                  detail::can_be_undone<To, Command>() ? nullptr : &typeid(Command));
   }
 
   /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key
   /// has 1 to 256 bytes.
   template <class M> void set_timer(std::string_view key, const M& what, interval delay) const {
-    own_->change_timer("set_timer", {std::string{key}, letter_to<K>(name(), what).body,
+    own_->change_timer("set_timer", {std::string{key}, letter<K>(name(), what, {}).body,
                                      std::max(delay, interval{0})});
   }
 
@@ -296,10 +296,17 @@ public:
   /// After a false alarm it can be true in two actors: see `host_options::keeps_lease`.
   [[nodiscard]] bool is_held() const { return own_->link->is_held(); }
 
-  /// Returns the version of the kinds that is in use. Set no field of a later version.
+  /// Returns the version of the kinds that is in use. With `service_version`, the host resets
+  /// the fields of later versions. Otherwise set none of them.
   [[nodiscard]] std::uint32_t version() const { return own_->version; }
 
 private:
+  template <class To, class M>
+  [[nodiscard]] mail::letter letter(std::string_view to, const M& what, interval delay) const {
+    return own_->in_version(what, false,
+                            [&](const M& one) { return letter_to<To>(to, one, delay); });
+  }
+
   std::shared_ptr<detail::typed_state<K>> own_;
 };
 

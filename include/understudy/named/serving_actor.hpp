@@ -19,6 +19,8 @@
 #include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/structures/mailboxes/submission.hpp>
 
+#include <algorithm>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <exception>
@@ -59,6 +61,10 @@ struct blocking_call {
   caf::response_promise reply;
 };
 
+template <class T> void list_type(wire::detail::layout_writer& to, std::uint32_t) {
+  to.add(T{});
+}
+
 /// The data of an actor that is independent of its kind. It belongs to that actor.
 class serving_state {
 public:
@@ -91,6 +97,16 @@ public:
       return;
     before_access_ = save().data;
     post_from_outside(forget_type(self->ctrl()), actor_task{[this] { report_stray_change(); }});
+  }
+
+  /// Returns `use(value)`, with the initial values in the fields that are not yet in use. A value
+  /// that `leaves` the kinds is a reply or a command.
+  template <class T, class Use> auto in_version(const T& value, bool leaves, Use use) {
+    if constexpr (std::default_initializable<T> && wire::codable<T>)
+      if (const auto used = fields_in_use(leaves); has_later_fields(value, used))
+        if (T older{}; note_reset(wire::detail::copy_as_of(used, value, older), list_type<T>, used))
+          return use(std::as_const(older));
+    return use(value);
   }
 
   /// Replaces the earlier changes of that timer.
@@ -127,6 +143,8 @@ public:
   void succeed(bytes reply) {
     if (effects->again.is_deferral)
       return end_with(mail::ending::crashed, {});
+    if (!effects->erases)
+      reset_later_fields();
     if (!current.mistake.empty())
       return end_with(mail::ending::too_large, current.mistake);
     auto joined = current.submitted.joined();
@@ -168,8 +186,27 @@ public:
   std::optional<blocking_call> blocked;      ///< until it has its thread
   bool has_behavior = false;
 
+protected:
+  [[nodiscard]] std::uint32_t fields_in_use(bool leaves) const {
+    return leaves ? std::max(version, link->resets.outside) : version;
+  }
+
+  template <class T> [[nodiscard]] bool has_later_fields(const T& value, std::uint32_t used) const {
+    return used < link->resets.until && wire::oldest_version_for(value) > used;
+  }
+
+  /// Returns true if `done`. Otherwise two keys would merge, and the message is set aside.
+  bool note_reset(const expected<void>& done, wire::detail::type_lister* type, std::uint32_t used) {
+    if (done)
+      link->resets.report(type, used);
+    else
+      current.mistake = done.error().detail;
+    return done.has_value();
+  }
+
 private:
   // An exception from these functions ends the actor.
+  virtual void reset_later_fields() = 0;
   virtual void load(const std::optional<mail::payload>& stored) = 0;
   [[nodiscard]] virtual mail::payload save() const = 0;
   virtual void deliver(const bytes& message) = 0;
@@ -198,10 +235,23 @@ public:
 
 private:
   void load(const std::optional<mail::payload>& stored) override {
-    if (stored && stored->version > version_of<K>)
+    value = mail::decode_state<K>(stored).value();
+    if (stored && stored->version > version_of<K> && stored->version > newest_field())
       throw std::runtime_error{"its state has version " + std::to_string(stored->version)
                                + ", which this build of the kind lacks"};
-    value = mail::decode_state<K>(stored).value();
+  }
+
+  [[nodiscard]] std::uint32_t newest_field() const {
+    wire::output_archive all;
+    all(value);
+    return all.newest_field();
+  }
+
+  void reset_later_fields() override {
+    if (has_later_fields(value, version))
+      if (K older{};
+          note_reset(wire::detail::copy_as_of(version, value, older), list_type<K>, version))
+        value = std::move(older);
   }
 
   [[nodiscard]] mail::payload save() const override { return mail::encode_state(value); }
@@ -220,13 +270,14 @@ private:
       else
         std::move(open).then(
             [this](const mail::reply_of<M>& got) {
-              succeed(wire::encode_layered(got, {version_of<K>, version_of<K>}));
+              succeed(
+                  in_version(got, true, [](const auto& one) { return wire::encode_layered(one); }));
             },
             failed);
       return expected<void>{};
     };
-    const auto sent = understudy::detail::dispatch<void>(typename K::messages{}, message.view(),
-                                                         "message", version_of<K>, request);
+    const auto sent = understudy::detail::dispatch<void>(
+        typename K::messages{}, message.view(), "message", understudy::detail::any_fields, request);
     if (!sent)
       end_with(mail::ending::crashed, sent.error().detail);
   }

@@ -7,13 +7,17 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/recovery/head_start.hpp>
+#include <understudy/recovery/sum_file.hpp>
 
+#include <chrono>
+#include <memory>
 #include <string>
 #include <utility>
 
 namespace understudy::detail {
 
-/// A component that writes the notes of recovery/head_start.hpp. It waits for the disk.
+/// A component that writes the notes of recovery/head_start.hpp and the `sum_file`. It waits for
+/// the disk.
 class directory_keeper {
 public:
   using peer_messages = type_list<>;
@@ -21,8 +25,10 @@ public:
 
   /// `directory` is empty if the node has another store. `old_log` is the path of a log that did
   /// not fit on the disk twice, if there is one.
-  directory_keeper(member_id self, std::string directory, std::string old_log)
-      : self_{self}, directory_{std::move(directory)}, old_log_{std::move(old_log)} {}
+  directory_keeper(member_id self, std::string directory, std::string old_log,
+                   std::shared_ptr<sum_file> sums = nullptr)
+      : self_{self}, directory_{std::move(directory)}, old_log_{std::move(old_log)},
+        sums_{std::move(sums)} {}
 
   /// The cluster has committed the admission, so it has all committed entries of the old log.
   void on(entered_cluster& m, instant, outbox&) {
@@ -32,17 +38,24 @@ public:
 
   /// If the note cannot be stored, the members report the next id as diverged too.
   void on(node_event& e, instant, outbox&) {
-    if (e.what == node_event::kind::diverged && !directory_.empty())
+    if (e.what == node_event::kind::diverged && e.who != self_ && !directory_.empty())
       static_cast<void>(store_note(directory_, diverged_note, self_));
   }
 
-  void wake(instant, outbox&) {}
+  void wake(instant now, outbox& out) {
+    if (!sums_)
+      return;
+    sums_->store();
+    out.wake(now + std::chrono::seconds{1});
+  }
+
   void settle(instant, outbox&) {}
 
 private:
   member_id self_;
   std::string directory_;
   std::string old_log_;
+  std::shared_ptr<sum_file> sums_;
 };
 
 } // namespace understudy::detail

@@ -21,16 +21,20 @@ namespace understudy {
 [[nodiscard]] inline expected<void> rebuild(const remains& data, const std::string& path,
                                             replica& into, const std::string& state_name = "state",
                                             const load_hook& on_loading = {},
-                                            bool accept_types = false) {
+                                            bool accept_types = false,
+                                            detail::state_check kinds = {}) {
   if (!data.members().content)
     return fail(errc::invalid_option,
                 path + ": has no data, because its node had not entered a cluster");
   if (auto good = check_service(data, into.machine().kind().service); !good)
     return good;
+  if (auto good = wire::detail::types_of(into.first_machine(), accept_types).check_marks(); !good)
+    return good;
+  const auto checks = std::make_shared<detail::state_checks>(std::move(kinds));
   const member founder{
       .id = {1}, .protocol_version = protocol_newest, .machine_version = into.knows()};
   auto done = detail::try_to_refound(data, founder, {1}, into.first_machine(),
-                                     {on_loading, {}, accept_types})
+                                     {on_loading, {}, accept_types, checks})
                   .and_then([&](recovered_state first) {
                     return replay({.kept = std::move(first)}, into);
                   });

@@ -53,7 +53,8 @@ struct refounding_hooks {
   /// Opens the store that receives the image. `refound` calls it once only the store can still
   /// fail. Without the function or without drafts, the image stays in memory.
   std::function<expected<draft_maker>()> open_store = {};
-  bool accept_types = false; ///< as in `node_options`
+  bool accept_types = false;                                    ///< as in `node_options`
+  std::shared_ptr<const detail::state_checks> checks = nullptr; ///< run after the replay
 };
 
 namespace detail {
@@ -162,6 +163,8 @@ refound(const remains& from, member founder, cluster_id cluster,
     return tl::unexpected<failure>{std::move(done.error())};
   if (const auto& failed = state.stopped())
     return detail::cannot_replay(*failed, from);
+  if (auto good = hooks.checks ? hooks.checks->run(state.machine()) : expected<void>{}; !good)
+    return tl::unexpected<failure>{std::move(good.error())};
   if (from.failed)
     state.defuse(*from.failed);
 

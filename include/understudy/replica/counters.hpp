@@ -16,6 +16,7 @@ struct replica_counters {
   log_index failed_entry = {};       ///< the state machine has stopped before it; 0: it runs
   /// The moment of log time 0, if the last entry was applied without a delay.
   instant founded_at = {};
+  bool has_one_version = false; ///< the state machine declares `service_version`
 };
 
 } // namespace understudy

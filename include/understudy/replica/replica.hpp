@@ -23,7 +23,9 @@
 #include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/counters.hpp>
 #include <understudy/replica/quiet_queries.hpp>
+#include <understudy/replica/reply_sums.hpp>
 #include <understudy/replica/session_table.hpp>
+#include <understudy/replica/state_checks.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/unused_fields.hpp>
 #include <understudy/replica/view_publisher.hpp>
@@ -72,6 +74,15 @@ public:
         knows_{knows.value_or(machine_->kind().version)}, feed_{watch_bytes, watch_reserve_bytes},
         drafts_{std::move(drafts)}, views_{std::move(views)} {}
 
+  /// Takes the marks of the node's previous run. Call it before the first entry.
+  void compare_replay(std::vector<digest_sum> marks) { sums_.emplace(std::move(marks)); }
+  [[nodiscard]] const std::optional<detail::reply_sums>& sums() const { return sums_; }
+
+  /// The replica takes no snapshot while one of `checks` fails.
+  void check_before_snapshots(std::shared_ptr<const detail::state_checks> checks) {
+    checks_ = std::move(checks);
+  }
+
   void on(apply_entries& m, instant now, outbox& out) {
     if (failed_)
       return;
@@ -118,9 +129,16 @@ public:
   void on(take_snapshot& m, instant, outbox& out) {
     if (failed_)
       return;
+    auto good = checks_ ? checks_->run(*machine_) : expected<void>{};
+    if (good && m.members.content)
+      good = detail::check_members(machine_->kind(), *m.members.content);
+    if (!good)
+      return out.tell(not_written{good.error().detail});
     const auto why = thrown_by([&] { take({at_, stamp_, std::move(m.members), true}, out); });
     if (why)
       out.tell(not_written{*why});
+    else if (sums_)
+      sums_->mark_snapshot();
   }
 
   /// Undoes the changes of an entry that threw, by replaying the earlier entries without notifying
@@ -227,7 +245,8 @@ public:
     return {.watchers = feed_.waiting(),
             .machine_version = knows_,
             .failed_entry = failed_ ? failed_->index : log_index{},
-            .founded_at = founded_at_};
+            .founded_at = founded_at_,
+            .has_one_version = blank_->kind().common_from > 0};
   }
 
   /// Returns the entry and the reason if the state machine has stopped.
@@ -276,6 +295,8 @@ private:
 
   void apply(const entry& e, outbox& out) {
     UNDERSTUDY_ASSERT(e.what, "an entry has a payload");
+    if (sums_)
+      sums_->begin_entry();
     auto result = std::visit([&](const auto& what) { return carry_out(what, e, out); }, *e.what);
     if (const auto ended = sessions_.take_ended(); !ended.empty())
       end_sessions(ended, e, out);
@@ -284,6 +305,8 @@ private:
     at_ = e.position();
     stamp_ = e.stamp;
     digests_.complete(e);
+    if (const auto found = sums_ ? sums_->end_entry(e.index) : std::nullopt)
+      out.tell(digests_compared{.difference = found});
     if (const auto* c = e.as<configuration_ptr>();
         c && (*c)->protocol_version >= stored_digests_since && !digests_.shared_sum())
       digests_ = applied_digests{e.index, 0};
@@ -307,6 +330,8 @@ private:
     auto reply = run(c, e);
     auto carried = machine_->take_carried();
     digests_.add(digest_with(reply, carried, what.digest));
+    if (sums_ && reply)
+      sums_->add(*reply, carried);
     if (!reply && reply.error().code == errc::rejected)
       return sessions_.record_refusal(what, c, e.stamp, reply.error().detail);
     if (!reply) {
@@ -384,6 +409,8 @@ private:
       auto results = machine_->expire(at);
       if (results)
         digests_.add(digest_of(results->view()));
+      if (results && sums_)
+        sums_->add(*results);
       return results;
     });
     return {};
@@ -618,6 +645,8 @@ private:
     version_ = in_use;
     feed_.history().skip(at_.index);
     digests_ = applied_digests{at_.index, sum};
+    if (sums_)
+      sums_->continue_at(at_.index);
     return {};
   }
 
@@ -702,6 +731,8 @@ private:
   change_feed feed_;
   draft_maker drafts_;
   applied_digests digests_;
+  std::optional<detail::reply_sums> sums_; ///< only for a node with a directory
+  std::shared_ptr<const detail::state_checks> checks_;
   detail::view_publisher views_;
 };
 

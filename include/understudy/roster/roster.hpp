@@ -366,6 +366,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                 label_of(next, who->id) + " knows the state machine only up to version "
                     + std::to_string(who->machine_version) + ", not " + std::to_string(what.version)
                     + ": update the node first");
+  if (what.version > next.machine_version && next.protocol_version >= command_counts_since)
+    next.layout_votes.clear(); // they lack the commands of the new version
   next.machine_version = what.version;
   return next;
 }

@@ -37,7 +37,7 @@ namespace understudy::detail {
   deep_stack::run([&] {
     replica state{what.machine().machine};
     done = data.and_then([&](const remains& all) {
-      return rebuild(all, o.verify, state, "state", {}, o.node.accept_types);
+      return rebuild(all, o.verify, state, "state", {}, o.node.accept_types, check_of_kinds(o));
     });
   });
   if (done)
@@ -71,8 +71,8 @@ inline ::rlimit raise_file_limit() {
 
 class process_thread final : public service_thread {
 public:
-  process_thread(service_options options, application what)
-      : application_{std::move(what)}, process_{std::move(options), application_, false} {}
+  process_thread(service_options options, const application& what)
+      : process_{std::move(options), what, false} {}
 
   ~process_thread() override {
     process_.stop();
@@ -106,7 +106,6 @@ public:
   std::shared_future<int> ended() const override { return end_; }
 
 private:
-  const application application_;
   web::service_process process_;
   mutable std::mutex mutex_;
   std::shared_ptr<const node_body> body_;
@@ -115,14 +114,14 @@ private:
 };
 
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::shared_ptr<service_thread>>
-start_application(caf::actor_system& system, service_options options, application what) {
+start_application(caf::actor_system& system, service_options options, const application& what) {
   const auto good = options.verify.empty() ? complete(options, what) : verify_backup(options, what);
   if (!good)
     return tl::unexpected{good.error()};
   if (!options.verify.empty())
     return fail(errc::stopped, "the backup is verified, and no node was started");
   raise_file_limit();
-  const auto made = std::make_shared<process_thread>(std::move(options), std::move(what));
+  const auto made = std::make_shared<process_thread>(std::move(options), what);
   return made->start(system).map([&] { return std::shared_ptr<service_thread>{made}; });
 }
 

@@ -88,9 +88,6 @@ private:
     if (entry && entry->needs_actor())
       return reply(error_answer("invalid_option",
                                 entry->name + " needs the name of its actor: use nodectl send"));
-    if (entry && entry->structure == "mailboxes" && entry->name.ends_with("raise_version")
-        && is_too_early(reply))
-      return;
     if (admits(entry, asked, reply))
       node_.call(*entry, asked, reply);
   }
@@ -162,24 +159,9 @@ private:
     });
   }
 
-  /// Replies, and returns true, if the kinds must wait for a version of the state machine. Their
-  /// handlers could otherwise submit commands that the cluster refuses.
-  bool is_too_early(const http_reply& reply) const {
-    for (const auto& step : admin_.status().update_steps)
-      if (step.starts_with("use-version")) {
-        reply(error_answer("version_not_in_use",
-                           "the kinds must wait for " + step
-                               + "; nodectl finish-update takes the steps in their order"));
-        return true;
-      }
-    return false;
-  }
-
   /// It bypasses no rule of the application, so it needs only the rights of `use-version`.
   void raise_kinds(const http_request& asked, const http_reply& reply) {
     const auto version = asked.parameter("version").value_or("");
-    if (is_too_early(reply))
-      return;
     log("raise-kinds", version);
     ask_mailboxes("raise_version", "version", version, asked, reply);
   }

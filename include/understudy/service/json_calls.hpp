@@ -214,8 +214,8 @@ private:
       reply(with_index(std::move(response), got->index));
     };
     const auto what = understudy::detail::query_for(made.data, how);
-    port_of(entry).ask({std::move(address), what, entry.answer, limit, known, wait}, hung_up,
-                       in_loop<understudy::detail::name_reply>(std::move(then)));
+    port_of(entry).ask({std::move(address), what, entry.answer, limit, known, wait, entry.types},
+                       hung_up, in_loop<understudy::detail::name_reply>(std::move(then)));
   }
 
   /// Reads `If-None-Match`. A single tag may lack its quotes. Foreign tags in a list match nothing.

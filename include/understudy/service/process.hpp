@@ -10,6 +10,7 @@
 #include <understudy/service/admin_port.hpp>
 #include <understudy/service/any_node.hpp>
 #include <understudy/service/application_runner.hpp>
+#include <understudy/service/described_kinds.hpp>
 #include <understudy/service/main_thread.hpp>
 #include <understudy/service/restore.hpp>
 #include <understudy/service/service_options.hpp>
@@ -36,7 +37,9 @@ class service_process {
 public:
   service_process(service_options options, const understudy::detail::application& what,
                   bool takes_signals)
-      : options_{std::move(options)}, application_{what}, main_{options_.log_level, takes_signals} {
+      : options_{std::move(options)},
+        application_{understudy::detail::with_check_of_kinds(what, options_)},
+        main_{options_.log_level, takes_signals} {
     options_.node.rejoin = options_.rejoin;
     options_.node.monitor.at_stop = stop_at_signal();
     options_.admin.is_ready = [this, also = options_.admin.is_ready] {
@@ -421,7 +424,7 @@ private:
   }
 
   service_options options_;
-  const understudy::detail::application& application_;
+  const understudy::detail::application application_;
   main_thread main_;
   application_runner runner_{main_, options_.stop_limit};
   load_state loading_;

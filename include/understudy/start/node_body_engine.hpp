@@ -143,6 +143,21 @@ UNDERSTUDY_SEAM void node_body::note_service(bool draining, const std::string& p
   });
 }
 
+UNDERSTUDY_SEAM void node_body::note_host(const void* host, std::vector<std::string> remarks,
+                                          bool has_one_version) const {
+  shared->board.update([&](status_notes& notes) {
+    notes.host_has_one_version = has_one_version;
+    if (remarks.empty())
+      notes.host_remarks.erase(host);
+    else
+      notes.host_remarks[host] = std::move(remarks);
+  });
+}
+
+UNDERSTUDY_SEAM std::shared_ptr<detail::state_checks> node_body::checks() const {
+  return shared->checks;
+}
+
 UNDERSTUDY_SEAM node_status node_body::status() const {
   return shared->board.read();
 }

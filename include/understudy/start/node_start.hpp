@@ -295,8 +295,10 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
 /// Returns the state of the recovered cluster, and opens the store of a durable `founder`.
 [[nodiscard]] inline expected<recovered_state>
 refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
-                 const machine_port& machine, random_source& random) {
-  refounding_hooks hooks{.on_loading = o.on_loading, .accept_types = o.accept_types};
+                 const machine_port& machine, std::shared_ptr<const state_checks> checks,
+                 random_source& random) {
+  refounding_hooks hooks{
+      .on_loading = o.on_loading, .accept_types = o.accept_types, .checks = std::move(checks)};
   if (founder.self.durable)
     hooks.open_store = [&] {
       return open_for_recovery(o, {.newcomer = founder.identity(),
@@ -324,10 +326,9 @@ refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
 }
 
 /// Starts the founder, and only member, of a new cluster with the data of an old one.
-[[nodiscard]] inline expected<node_start> begin_recovered(const node_options& o,
-                                                          random_source& random,
-                                                          caf::actor_system& system,
-                                                          const machine_port& machine) {
+[[nodiscard]] inline expected<node_start>
+begin_recovered(const node_options& o, random_source& random, caf::actor_system& system,
+                const machine_port& machine, std::shared_ptr<const state_checks> checks = nullptr) {
   const auto& kind = machine.kind();
   if (auto good = check_service(*o.recover, kind.service); !good)
     return tl::unexpected<failure>{std::move(good.error())};
@@ -338,7 +339,7 @@ refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
     return tl::unexpected<failure>{std::move(good.error())};
   if (auto done = connect(o, random, system, start); !done)
     return tl::unexpected<failure>{std::move(done.error())};
-  auto found = refound_in_store(o, start, cluster, machine, random);
+  auto found = refound_in_store(o, start, cluster, machine, std::move(checks), random);
   if (start.store)
     found = store_first(*start.store, std::move(found));
   if (!found)

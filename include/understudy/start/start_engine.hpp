@@ -112,12 +112,19 @@ start_member_actors(caf::actor_system& system, node_actors& all,
   replica state{
       std::move(what.machine),    options.on_applied, {}, options.watch_bytes, drafts, views,
       options.watch_reserve_bytes};
+  state.check_before_snapshots(what.checks);
+  std::shared_ptr<sum_file> sums;
+  if (!options.directory.empty()) {
+    sums = std::make_shared<sum_file>(start.self.id, options.directory);
+    state.compare_replay(sums->read());
+  }
   auto keeper = join<replica>(
-      all, what.spawn_keeper(system,
-                             std::make_shared<keeper_task>(keeper_task{
-                                 shared, std::move(state),
-                                 threads.has_loop() ? start.network.poll_limit : interval{0}}),
-                             detached));
+      all,
+      what.spawn_keeper(system,
+                        std::make_shared<keeper_task>(keeper_task{
+                            shared, std::move(state),
+                            threads.has_loop() ? start.network.poll_limit : interval{0}, sums}),
+                        detached));
   join<snapshot_writer>(all,
                         spawn_actor<shell<snapshot_writer>>(
                             system, detached, shared,
@@ -128,7 +135,7 @@ start_member_actors(caf::actor_system& system, node_actors& all,
   join<store_reader, directory_keeper>(
       all, spawn_actor<shell<store_reader, directory_keeper>>(
                system, detached, shared, store_reader{},
-               directory_keeper{start.self.id, options.directory, start.old_log}));
+               directory_keeper{start.self.id, options.directory, start.old_log, sums}));
   join<log_writer<any_store>, log_writer_actor::farewells>(
       all, spawn_actor<log_writer_actor>(system, detached, shared,
                                          log_writer<any_store>{std::move(*start.store)}));
@@ -142,8 +149,9 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   const auto& kind = what.machine->kind();
   random_source random{draw_seed(options.random_seed)};
   set_timing(options, options.timing);
-  auto start = options.recover ? begin_recovered(options, random, system, *what.machine)
-                               : begin_node(options, random, system, kind.version, kind.service);
+  auto start = options.recover
+                   ? begin_recovered(options, random, system, *what.machine, what.checks)
+                   : begin_node(options, random, system, kind.version, kind.service);
   if (!start)
     return tl::unexpected<failure>{std::move(start.error())};
   const auto& self = start->self;
@@ -157,6 +165,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
   options.forwarder.proof_time = 2 * options.core.election_timeout_max;
   options.forwarder.since_of = kind.since_in;
+  options.forwarder.commands = kind.commands;
   options.forwarder.calls.body_bytes_max = start->network.body_bytes_max;
   options.forwarder.calls.queue_bytes_max = start->network.queue_bytes_max;
   options.forwarder.brake_limit = options.monitor.leave_limit;
@@ -169,6 +178,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->replies = std::make_unique<detail::side_thread>(system);
   shared->views = lives->views();
   shared->kind = &kind;
+  shared->checks = what.checks;
   shared->accepts_types = options.accept_types;
   status_notes first; // g++ 12 warns wrongly about an initializer here
   first.begun = system.clock().now();
@@ -219,7 +229,7 @@ options_to_enter(node_options o, const enter_again& what, member_id id) {
 starter_for(caf::actor_system& system, node_options options, const hosted_machine& first) {
   return [&system, options = std::move(options),
           blank = std::shared_ptr<const machine_port>{first.machine->copy()},
-          handlers = first.handlers, spawn = first.spawn_keeper](
+          handlers = first.handlers, spawn = first.spawn_keeper, checks = first.checks](
              const enter_again& what, incarnations& lives) -> std::shared_ptr<const node_body> {
     const auto before = lives.board()->read();
     if (what.restore)
@@ -227,7 +237,7 @@ starter_for(caf::actor_system& system, node_options options, const hosted_machin
         notes.obstacle = {errc::no_leader, "this node is restoring the backup"};
       });
     const auto next = options_to_enter(options, what, before.id).and_then([&](node_options own) {
-      return start_incarnation(system, std::move(own), {blank->copy(), handlers, spawn},
+      return start_incarnation(system, std::move(own), {blank->copy(), handlers, spawn, checks},
                                lives.shared_from_this(), false);
     });
     if (next)
@@ -286,6 +296,10 @@ UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
 start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
   options.monitor.types = wire::detail::types_of(*what.machine, options.accept_types);
+  if (auto good = options.monitor.types.check_marks(); !good)
+    return tl::unexpected<failure>{std::move(good.error())};
+  if (!what.checks)
+    what.checks = std::make_shared<detail::state_checks>();
   if (recover) // a program with its own main may have read the backup itself
     options.restore.clear();
   options.log = detail::one_at_a_time(std::move(options.log));

@@ -63,16 +63,31 @@ namespace understudy::detail {
   return all;
 }
 
-/// Appends the step that allows the version of the kinds that all hosts of named actors know.
-inline void add_kinds_steps(const std::vector<resource_usage>& usage,
-                            std::vector<std::string>& to) {
+/// Returns true if the record of the version in use waits for more than the next votes.
+[[nodiscard]] inline bool lacks_record(const configuration& in, const node_status& s) {
+  if (in.protocol_version < layouts_since || in.layout.version >= in.machine_version)
+    return false;
+  const auto& votes = in.layout_votes;
+  const auto differs = [&](const layout_vote& one) { return one.digest != votes.front().digest; };
+  const auto is_silent = [&](const member_status& m) {
+    return s.leader == s.id && m.id != s.id && !m.in_contact && !votes.empty()
+           && std::ranges::count(votes, m.id, &layout_vote::who) == 0;
+  };
+  return std::ranges::any_of(votes, differs) || std::ranges::any_of(s.members, is_silent);
+}
+
+/// Appends the step that allows the version of the kinds that all hosts of named actors know. With
+/// `has_one_version`, that follows from a pending `use-version`.
+inline void add_kinds_steps(const std::vector<resource_usage>& usage, std::vector<std::string>& to,
+                            bool has_one_version = false) {
+  const bool follows = has_one_version && !to.empty() && to.back().starts_with("use-version");
   std::uint64_t in_use = 0;
   for (const auto& one : usage) {
     if (one.resource == "kinds_version")
       in_use = one.used;
     else if (one.resource == "kinds_version_of_newest_host")
       to.emplace_back("update the older hosts of named actors");
-    else if (one.resource == "kinds_version_of_hosts" && one.used > in_use)
+    else if (one.resource == "kinds_version_of_hosts" && one.used > in_use && !follows)
       to.push_back("raise-kinds " + std::to_string(one.used)
                    + (one.member.empty() ? "" : " --member ")
                    + std::string{one.member.substr(one.member.rfind(':') + 1)});

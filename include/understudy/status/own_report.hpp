@@ -52,6 +52,9 @@ namespace understudy {
                        .requests = status.measures.calls.taken,
                        .commits = status.measures.core.commit_latency.count(),
                        .commit_seconds = status.measures.core.commit_latency.sum_seconds};
+  for (const auto& one : status.remarks)
+    if (report.decisions.size() < decisions_max / 2)
+      report.decisions.push_back({{}, std::string{reported_decision::remark} + one.substr(0, 500)});
   const auto& lines = seats.journal().lines();
   for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)
     if (auto text = sentence_of(*i); !text.empty())

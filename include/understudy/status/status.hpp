@@ -161,6 +161,9 @@ struct node_status {
   /// The names of the voters, while the node knows no leader. A majority of them has to run.
   /// During a change of the voters, the text names both groups.
   std::string awaited_voters = {};
+  /// Facts about this build and its update that leave the node ready, each as a sentence.
+  std::vector<std::string> remarks = {};
+  std::uint32_t service_version = 0; ///< in use; 0: the service declares no common version
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }

@@ -34,6 +34,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <sstream>
@@ -88,6 +89,8 @@ struct status_notes {
   bool announced_stop = false;               ///< as in `membership_status`
   std::vector<member_id> silent_voters = {}; ///< as in `membership_status`
   std::string lost_files = {};
+  std::map<const void*, std::vector<std::string>> host_remarks = {};
+  bool host_has_one_version = false; ///< the version of the kinds is that of the service
 };
 
 namespace detail {
@@ -155,6 +158,27 @@ inline void add_voters(node_status& s, const status_notes& notes) {
     s.awaited_voters += " and of " + names_among(in.members, in.outgoing);
 }
 
+/// Adds the state of an update. The members must have been added.
+inline void add_update(node_status& s, const status_notes& notes) {
+  const auto& roster = *notes.core.committed.content;
+  const bool has_one_version = notes.measures.replica.has_one_version;
+  s.update_steps = update_steps(roster);
+  add_kinds_steps(notes.measures.usage, s.update_steps, has_one_version);
+  for (const auto& one : notes.measures.usage)
+    if (notes.host_has_one_version && one.resource == "kinds_version")
+      s.service_version = static_cast<std::uint32_t>(one.used);
+  if (has_one_version)
+    s.service_version = roster.machine_version;
+  for (const auto& one : notes.divergences)
+    if (one.peer == s.id)
+      s.remarks.push_back(changed_replay(one));
+  if (lacks_record(roster, s))
+    s.remarks.push_back("version " + std::to_string(roster.machine_version)
+                        + " has no record of its types, until all members run with the same types");
+  for (const auto& [host, some] : notes.host_remarks)
+    s.remarks.insert(s.remarks.end(), some.begin(), some.end());
+}
+
 /// Adds the values that follow from the committed configuration.
 inline void add_roster(node_status& s, const status_notes& notes) {
   const auto& core = notes.core;
@@ -169,8 +193,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   add_members(s, core);
   add_zones(s, core);
   s.unmet_wishes = unmet_wishes(s);
-  s.update_steps = update_steps(roster);
-  add_kinds_steps(notes.measures.usage, s.update_steps);
+  add_update(s, notes);
   s.trails = notes.trails && !core.leads;
   if (const auto* old
       = notes.heeds_predecessor ? voting_predecessor(roster, s.id, notes.silent_voters) : nullptr)

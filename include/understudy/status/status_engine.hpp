@@ -30,7 +30,10 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
   for (const auto& wish : s.unmet_wishes)
     out << ", " << wish;
   for (const auto& d : s.divergences)
-    out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
+    if (d.peer != s.id)
+      out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
+  for (const auto& one : s.remarks)
+    out << ", " << one;
   if (s.disk_full)
     out << ", its disk is full";
   if (s.has_lost_files())

@@ -17,8 +17,7 @@
 /// may declare these names, and has no data of its own:
 ///
 /// \code
-///   static constexpr std::uint32_t machine_version = 2; // default: the last in `versions`
-///   using versions = version_table<adds_member<2, warehouse>>; // see combined/version_table.hpp
+///   using versions = service_version<2, adds_member<2, shop>>; // see combined/version_table.hpp
 ///   using commands = understudy::commands<transfer>;           // these use several members
 ///   static int apply(const transfer&, transaction&);           // see combined/transaction.hpp
 ///   using queries = understudy::queries<total>;

@@ -60,6 +60,8 @@ public:
   mail::message_number apply(const mail::letter& c, const applied_at& at);
   mail::send::reply apply(const mail::send& c, const applied_at& at);
   mail::send::reply apply(const mail::send_keyed& c, const applied_at& at);
+  /// Internal: returns true if a message needs `raise_version{version}` first.
+  [[nodiscard]] bool lags_behind(const mail::letter& c, std::uint32_t version) const;
   [[nodiscard]] mail::read_changes::reply query(const mail::read_changes& q) const;
   [[nodiscard]] mail::read_answers::reply query(const mail::read_answers& q) const;
   [[nodiscard]] mail::read_states::reply query(const mail::read_states& q) const;

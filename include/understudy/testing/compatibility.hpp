@@ -110,8 +110,10 @@ void add_member_layouts(const M& machine, std::uint32_t version, release_lines& 
     const auto own = versions::in(version);
     if (Tag::number != 0 || own != version)
       to.push_back({"version" + suffix_of<Tag>(), std::to_string(own)});
-    const auto known = versions::counts_fields ? versions::fields_in(version_of<M>).used
-                                               : version_of<typename Tag::machine>;
+    constexpr bool is_common = understudy::detail::has_service_version<M>;
+    const auto known = is_common                 ? versions::marks_max
+                       : versions::counts_fields ? versions::fields_in(version_of<M>).used
+                                                 : version_of<typename Tag::machine>;
     try {
       add_own_layouts(machine.template member<Tag>(), suffix_of<Tag>(), own,
                       {versions::fields_in(version).used, known}, to);
@@ -119,7 +121,9 @@ void add_member_layouts(const M& machine, std::uint32_t version, release_lines& 
       const auto number = std::to_string(mark.version);
       throw wire::malformed{
           understudy::detail::member_text<Tag>() + ": "
-          + (understudy::detail::holds_foreign_fields<typename Tag::machine>
+          + (is_common
+                 ? "a field has the mark " + number + ": write service_version<" + number + '>'
+             : understudy::detail::holds_foreign_fields<typename Tag::machine>
                  ? "a field is added_in<" + number + ">: add raises_fields<N, "
                        + understudy::detail::tag_name<Tag>() + ", " + number
                        + "> to the version table, where N is a new machine_version"
@@ -179,7 +183,7 @@ template <class M, class... Samples>
       made.samples.push_back(sample_of<M>(one));
   };
   (add(samples), ...);
-  if constexpr (combined_machine<M>)
+  if constexpr (combined_machine<M> && !understudy::detail::has_service_version<M>)
     made.advice = advice_on_members<M>;
   return made;
 }
@@ -237,6 +241,13 @@ template <state_machine M, structures::actor_kind Kind, structures::actor_kind..
   return releases::guarded([&] {
     auto current = releases::build_of(first, samples...);
     current.kinds = releases::kinds_of<Kind, Kinds...>(samples...);
+    if constexpr (understudy::detail::has_service_version<M>) {
+      if (const auto newest = std::exchange(current.kinds.version, version_of<M>);
+          newest > version_of<M>)
+        return expected<compatibility>{fail(
+            errc::version_unsupported, "a kind is newer than the service: write service_version<"
+                                           + std::to_string(newest) + '>')};
+    }
     return releases::check(directory, current);
   });
 }

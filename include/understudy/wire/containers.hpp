@@ -32,6 +32,9 @@
 namespace understudy::wire {
 namespace detail {
 
+/// Counts the containers that this thread has written in an order which a snapshot can change.
+inline thread_local std::uint64_t unordered_writes = 0;
+
 /// Writes one element of a container, whose parts are `parts`.
 template <class... Parts> void save_element(output_archive& archive, const Parts&... parts) {
   const auto before = archive.size();
@@ -207,6 +210,7 @@ void load(input_archive& archive, std::multiset<K, C, A>& items) {
 
 template <class K, class H, class E, class A>
 void save(output_archive& archive, const std::unordered_set<K, H, E, A>& items) {
+  detail::unordered_writes += items.size() > 1 ? 1U : 0U;
   if (archive.order() != item_order::sorted)
     return detail::save_items(archive, items);
   archive.write_size(items.size());
@@ -240,6 +244,7 @@ void load(input_archive& archive, std::multimap<K, V, C, A>& items) {
 
 template <class K, class V, class H, class E, class A>
 void save(output_archive& archive, const std::unordered_map<K, V, H, E, A>& items) {
+  detail::unordered_writes += items.size() > 1 ? 1U : 0U;
   if (archive.order() != item_order::sorted)
     return detail::save_map(archive, items);
   archive.write_size(items.size());

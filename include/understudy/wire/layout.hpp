@@ -21,14 +21,20 @@
 
 namespace understudy::wire::detail {
 
+using understudy::detail::command_counts;
 using understudy::detail::recorded_layout;
 
 /// The types of one state machine or kind in this build. No function throws.
 struct build_types {
   std::function<type_lister> list = {};
   bool overrides = false; ///< an operator accepts all differences
+  bool is_kind = false;
 
-  /// Returns the first `lists_max` lists of types. The first list of a kind has its messages.
+  /// Returns the layout for a record. Its digest leaves out the queries.
+  [[nodiscard]] recorded_layout record_in(std::uint32_t version) const;
+
+  /// Returns the first `lists_max` lists of types, as release 0.7.0 records them. The first list of
+  /// a kind has its messages.
   [[nodiscard]] recorded_layout layout_in(std::uint32_t version,
                                           std::size_t lists_max = SIZE_MAX) const;
 
@@ -38,12 +44,25 @@ struct build_types {
   [[nodiscard]] expected<std::string> check(const recorded_layout& stored,
                                             std::uint32_t known = UINT32_MAX) const;
 
-  /// Returns a warning for each field that a `serialize` leaves out without `not_stored`.
+  /// Returns true if a record of this build would guard all that `stored` guards, and more.
+  [[nodiscard]] bool extends(const recorded_layout& stored) const;
+
+  /// Fails with `version_unsupported` if a mark above the build's version keeps it from encoding
+  /// its state or one of its commands.
+  [[nodiscard]] expected<void> check_marks() const;
+
+  /// Returns each added field as `type::field`, by its version. Leaves out the queries of a kind.
+  [[nodiscard]] std::multimap<std::uint32_t, std::string> marks() const;
+
+  /// Returns a warning for each field whose value gets lost, through its `serialize` or its mark.
   [[nodiscard]] std::vector<std::string> omitted_fields() const;
 
   /// Returns the position of each field of a plain struct, among the fields of its version.
   [[nodiscard]] std::map<std::string, std::size_t> field_positions() const;
 };
+
+/// Takes the layout of a state machine. The result is empty unless `record_in` has made it.
+[[nodiscard]] UNDERSTUDY_SEAM command_counts commands_in(const recorded_layout& of);
 
 /// Returns the types of a state machine, which is in its initial state.
 [[nodiscard]] inline build_types types_of(const machine_port& blank, bool overrides = false) {

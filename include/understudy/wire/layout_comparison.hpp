@@ -24,6 +24,10 @@ public:
 
   std::set<std::string> proofs;
   std::set<std::string> doubts;
+  std::string unmarked;         ///< a new field without a mark, as `type::field`
+  bool has_new_request = false; ///< or a new member
+  bool grows = false;   ///< the build appends a choice or an enumerator, or raises a class version
+  bool shrinks = false; ///< the record does so
 
 private:
   struct place {
@@ -94,15 +98,33 @@ private:
 
   void compare(const layout_node& before, const layout_node& now, place at) {
     using enum shape_sort;
-    at.is_strict = at.is_strict && !now.has_own_load && !before.has_own_load;
+    const auto is_known
+        = [](const layout_node& one) { return !one.has_own_load || one.has_class_version(); };
+    at.is_strict = at.is_strict && is_known(now) && is_known(before);
+    if (before.size != now.size && (before.has_class_version() || now.has_class_version()))
+      return compare_class_versions(before, now, at);
     if (before.sort == now.sort && before.size == now.size)
       return compare_alike(before, now, std::move(at));
     if (is_group(before) || is_group(now))
       return compare_fields(flattened({{"", &before}}), flattened({{"", &now}}), at);
     const bool one_has_length = std::minmax({before.sort, now.sort}) == std::pair{list, array};
-    const bool is_known = before.sort == now.sort || one_has_length
-                          || (!is_vague({"", &before}) && !is_vague({"", &now}));
-    note(at.is_strict && is_known, at, "its type has changed");
+    const bool is_certain = before.sort == now.sort || one_has_length
+                            || (!is_vague({"", &before}) && !is_vague({"", &now}));
+    note(at.is_strict && is_certain, at, "its type has changed");
+  }
+
+  /// A type with a new class version can still read its older data.
+  void compare_class_versions(const layout_node& before, const layout_node& now, const place& at) {
+    if (!before.has_class_version() || !now.has_class_version())
+      return note(at.is_strict && before.type == now.type, at,
+                  "only one of its two forms of serialize stores a class version");
+    (now.size > before.size ? grows : shrinks) = true;
+    note(false, at, "the class version of `" + now.type + "` has changed");
+  }
+
+  void note_length(std::size_t before, std::size_t now) {
+    grows = grows || now > before;
+    shrinks = shrinks || now < before;
   }
 
   void compare_alike(const layout_node& before, const layout_node& now, place at) {
@@ -120,6 +142,7 @@ private:
   }
 
   void compare_enumerators(const layout_node& before, const layout_node& now, const place& at) {
+    note_length(before.parts.size(), now.parts.size());
     for (const auto& old : before.parts) {
       const auto same = std::ranges::find(now.parts, old.name, &layout_node::name);
       if (same == now.parts.end())
@@ -146,6 +169,9 @@ private:
     qualify(before, now);
     if (has_moved(before, now, true, at))
       return;
+    note_length(before.size(), now.size());
+    if (now.size() > before.size() && now.back().node->sort == shape_sort::choice)
+      has_new_request = true;
     if (before.size() != now.size())
       note_count(false, before, now, at);
     compare_each(before, now, at);
@@ -176,6 +202,9 @@ private:
   }
 
   void note_count(bool is_proof, const items& before, const items& now, const place& at) {
+    if (const auto name = only_in(now, before); is_proof && now.size() > before.size())
+      unmarked = at.type + "::"
+                 + (name[0] == '`' ? name.substr(1, name.find_first_of("`.", 1) - 1) : "FIELD");
     note(is_proof, at,
          now.size() > before.size() ? only_in(now, before) + " is new, without a new version"
                                     : only_in(before, now) + " is missing");

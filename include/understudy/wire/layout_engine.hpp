@@ -11,11 +11,15 @@
 #include <understudy/wire/layout.hpp>
 #include <understudy/wire/layout_comparison.hpp>
 #include <understudy/wire/layout_tracer.hpp>
+#include <understudy/wire/layout_tree.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace understudy::wire::detail {
@@ -23,25 +27,14 @@ namespace understudy::wire::detail {
 /// Each level of a layout is a struct and a vector.
 inline constexpr int layout_depth_max = 2 * layout_tracer::levels_max + 8;
 
+/// The `type` of the root tells the result of `record_in` from a layout of release 0.7.0.
+inline constexpr std::string_view record_form = "2";
+
 /// The result is empty if a constructor throws. New values of large types need a large stack.
 inline void trace_types(const build_types& of, std::uint32_t version, layout_tracer& to) try {
   understudy::detail::deep_stack::run([&] { of.list(to, version); });
 } catch (...) {
   to.result() = {};
-}
-
-/// Makes all types below `levels` opaque.
-inline void cut_layout(layout_node& whole, std::size_t levels) {
-  if (levels == 0 && !whole.parts.empty())
-    whole = {.name = whole.name, .since = whole.since};
-  for (auto& one : whole.parts)
-    cut_layout(one, levels - 1);
-}
-
-inline void drop_fields_after(std::uint32_t version, layout_node& whole) {
-  std::erase_if(whole.parts, [&](const layout_node& one) { return one.since > version; });
-  for (auto& one : whole.parts)
-    drop_fields_after(version, one);
 }
 
 [[nodiscard]] inline std::string first_lines(const std::set<std::string>& lines) {
@@ -55,63 +48,167 @@ inline void drop_fields_after(std::uint32_t version, layout_node& whole) {
              : text;
 }
 
+/// Cuts the deepest levels of `whole` until it fits a record.
+[[nodiscard]] inline bytes encode_layout(layout_node& whole) {
+  for (auto levels = layout_tracer::levels_max;; cut_layout(whole, --levels)) {
+    output_archive to;
+    to.allow_depth(layout_depth_max);
+    to(whole);
+    if (to.size() <= recorded_layout::bytes_max)
+      return to.take();
+  }
+}
+
+[[nodiscard]] inline layout_node decode_layout(const bytes& types) {
+  layout_node all;
+  const auto good = read_all(types.view(), "layout", [&](input_archive& from) {
+    from.allow_depth(layout_depth_max);
+    from(all);
+  });
+  return good ? all : layout_node{};
+}
+
+/// Traces the build in the form of the record. A renewed form counts as growth.
+[[nodiscard]] inline layout_comparison
+compare_with(const build_types& own, const recorded_layout& stored, std::uint32_t known) {
+  auto before = decode_layout(stored.types);
+  const bool is_released = before.type != record_form;
+  layout_tracer traced{is_released ? trace_mode::as_released : trace_mode::stored};
+  trace_types(own, stored.version, traced);
+  auto& now = traced.result();
+  now.type = before.type;
+  static_cast<void>(encode_layout(now));
+  for (auto* whole : {&before, &now}) {
+    drop_fields_after(known, *whole);
+    if (own.is_kind)
+      drop_queries(*whole);
+  }
+  for (std::size_t i = 0; !own.is_kind && i < std::min(before.parts.size(), now.parts.size()); ++i)
+    drop_appended_queries(before.parts[i], now.parts[i]);
+  layout_comparison found{before, now};
+  found.grows = found.grows || (is_released && found.doubts.empty());
+  return found;
+}
+
+/// Returns a line for each mark above its limit. Released programs can have such a mark in a value
+/// that they never fill, so `only_proofs` leaves that out.
+[[nodiscard]] inline std::set<std::string> unknown_marks(layout_tracer& traced, bool only_proofs) {
+  std::set<std::string> lines;
+  for (const auto& [position, limit] : traced.limits()) {
+    if (position >= traced.result().parts.size())
+      break;
+    const auto& triple = traced.result().parts[position];
+    const auto owner = triple.name.empty() ? "the state machine" : "the type of " + triple.name;
+    for (const auto& one : marks_of(triple))
+      if (const auto mark = std::to_string(one.version);
+          one.version > limit.newest && (one.is_certain || limit.is_of_service || !only_proofs))
+        lines.insert('`' + one.name + "` has the mark " + mark + ", but the version is "
+                     + std::to_string(limit.newest) + ": write `"
+                     + (limit.is_of_service ? "service_version<" + mark + ">`"
+                                            : "static constexpr std::uint32_t machine_version = "
+                                                  + mark + ";` in " + owner));
+  }
+  return lines;
+}
+
+UNDERSTUDY_SEAM recorded_layout build_types::record_in(std::uint32_t version) const {
+  layout_tracer traced{trace_mode::stored};
+  trace_types(*this, version, traced);
+  auto& whole = traced.result();
+  whole.type = record_form;
+  const auto types = encode_layout(whole);
+  if (is_kind)
+    drop_queries(whole);
+  else
+    std::ranges::for_each(whole.parts, drop_queries);
+  const auto digest = digest_of(encode_layout(whole).view(), version);
+  if (!is_kind || whole.parts.empty())
+    return {version, digest, types};
+  return {version, understudy::detail::kind_digest::of(digest, whole.parts[0].parts.size()), types};
+}
+
 UNDERSTUDY_SEAM recorded_layout build_types::layout_in(std::uint32_t version,
                                                        std::size_t lists_max) const {
-  layout_tracer traced{false};
+  layout_tracer traced{trace_mode::as_released};
   trace_types(*this, version, traced);
   if (auto& lists = traced.result().parts; lists.size() > lists_max)
     lists.resize(lists_max);
-  for (auto levels = layout_tracer::levels_max;; cut_layout(traced.result(), --levels)) {
-    output_archive to;
-    to.allow_depth(layout_depth_max);
-    to(traced.result());
-    if (const auto types = to.take(); types.size() <= recorded_layout::bytes_max)
-      return {version, digest_of(types.view(), version), types};
+  const auto types = encode_layout(traced.result());
+  return {version, digest_of(types.view(), version), types};
+}
+
+UNDERSTUDY_SEAM command_counts commands_in(const recorded_layout& of) {
+  const auto whole = of.types.empty() ? layout_node{} : decode_layout(of.types);
+  command_counts all;
+  for (const auto& triple : whole.parts) {
+    if (whole.type != record_form || triple.parts.empty()
+        || triple.parts[0].sort != shape_sort::choice)
+      return {};
+    all.push_back(static_cast<std::uint16_t>(triple.parts[0].parts.size()));
   }
+  return all;
 }
 
 UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& stored,
                                                          std::uint32_t known) const {
   if (stored.version == 0 || !list)
     return {};
-  const auto own = layout_in(stored.version);
-  if (own == stored)
-    return {};
-  const auto decoded = [known](const bytes& types) {
-    layout_node all;
-    const auto good = read_all(types.view(), "layout", [&](input_archive& from) {
-      from.allow_depth(layout_depth_max);
-      from(all);
-    });
-    drop_fields_after(known, all);
-    return good ? all : layout_node{};
-  };
-  layout_comparison found{decoded(stored.types), decoded(own.types)};
+  auto found = compare_with(*this, stored, known);
   const auto version = "version " + std::to_string(stored.version);
   if (!found.proofs.empty() && !overrides)
-    return fail(
-        errc::version_unsupported,
-        "this build would misread the data of " + version + ": " + first_lines(found.proofs)
-            + ". Keep the released order and types, and mark a new field with a new version. "
-              "To run this build anyway, set --accept-types");
+    return fail(errc::version_unsupported,
+                "this build would misread the data of " + version + ": " + first_lines(found.proofs)
+                    + (found.unmarked.empty()
+                           ? ". Restore the released order, types and marks, and only append"
+                           : ". Write `using added = understudy::added_fields<N, &" + found.unmarked
+                                 + ">;`, where N is a new version"));
   found.doubts.merge(found.proofs);
-  return found.doubts.empty()
-             ? ""
-             : "the types differ from those of " + version + ": " + first_lines(found.doubts);
+  if (found.doubts.empty())
+    return {};
+  return "the types differ from those of " + version + ": " + first_lines(found.doubts)
+         + (found.has_new_request ? ". Write `static constexpr std::uint32_t since = N;` in a new "
+                                    "request, and `adds_member<N, TAG>` for a new member"
+                                  : "");
+}
+
+UNDERSTUDY_SEAM bool build_types::extends(const recorded_layout& stored) const {
+  const auto found = compare_with(*this, stored, UINT32_MAX);
+  return found.grows && !found.shrinks && found.proofs.empty();
+}
+
+UNDERSTUDY_SEAM expected<void> build_types::check_marks() const {
+  layout_tracer traced{trace_mode::all_fields};
+  trace_types(*this, UINT32_MAX, traced);
+  if (const auto lines = unknown_marks(traced, true); !lines.empty() && !overrides)
+    return fail(errc::version_unsupported,
+                "this build cannot encode its own types: " + first_lines(lines));
+  return {};
+}
+
+UNDERSTUDY_SEAM std::multimap<std::uint32_t, std::string> build_types::marks() const {
+  layout_tracer traced{trace_mode::all_fields};
+  trace_types(*this, UINT32_MAX, traced);
+  if (is_kind)
+    drop_queries(traced.result());
+  std::vector<marked_field> found;
+  find_marks(traced.result(), true, found);
+  std::multimap<std::uint32_t, std::string> all;
+  for (std::set<std::string> seen; const auto& one : found)
+    if (seen.insert(std::to_string(one.version) + one.name).second)
+      all.emplace(one.version, one.name);
+  return all;
 }
 
 UNDERSTUDY_SEAM std::vector<std::string> build_types::omitted_fields() const {
-  layout_tracer traced{true};
+  layout_tracer traced{trace_mode::all_fields};
   trace_types(*this, UINT32_MAX, traced);
-  std::vector<std::string> lines;
-  for (const auto& one : traced.omitted())
-    lines.push_back(
-        one + ", so its value gets lost. Pass it to the archive, or mark it with not_stored");
-  return lines;
+  auto lines = traced.omitted();
+  lines.merge(unknown_marks(traced, false));
+  return {lines.begin(), lines.end()};
 }
 
 UNDERSTUDY_SEAM std::map<std::string, std::size_t> build_types::field_positions() const {
-  layout_tracer traced{true};
+  layout_tracer traced{trace_mode::all_fields};
   trace_types(*this, UINT32_MAX, traced);
   return traced.positions();
 }

@@ -16,18 +16,24 @@
 #include <set>
 #include <span>
 #include <string>
+#include <typeindex>
 #include <utility>
 #include <vector>
 
 namespace understudy::wire::detail {
+
+enum class trace_mode : std::uint8_t {
+  as_released, ///< gives the bytes of release 0.7.0, which does not know class versions
+  stored,
+  all_fields, ///< ignores the versions of added fields
+};
 
 class layout_tracer final : public layout_writer {
 public:
   /// Deeper types are opaque.
   static constexpr std::size_t levels_max = 32;
 
-  /// With `all_fields`, it ignores the versions of added fields.
-  explicit layout_tracer(bool all_fields) : all_fields_{all_fields} {
+  explicit layout_tracer(trace_mode mode) : mode_{mode} {
     archive_.trace(*this);
     archive_.allow_depth(state_depth_max);
     open_.push_back({{shape_sort::choice}});
@@ -36,9 +42,12 @@ public:
   [[nodiscard]] layout_node& result() { return open_.front().made; }
   [[nodiscard]] const std::set<std::string>& omitted() const { return omitted_; }
   [[nodiscard]] const std::map<std::string, std::size_t>& positions() const { return positions_; }
+  [[nodiscard]] const std::map<std::size_t, mark_limit>& limits() const { return limits_; }
+
+  void limit_marks(mark_limit limit) override { limits_[result().parts.size()] = limit; }
 
   void select(field_versions versions) override {
-    archive_.select(all_fields_ ? field_versions{} : versions);
+    archive_.select(mode_ == trace_mode::all_fields ? field_versions{} : versions);
   }
 
   void open(const std::type_info* type) override {
@@ -65,6 +74,11 @@ public:
       open_.back().since = outer;
       return;
     }
+    if (const auto* in = open_.back().of; // cereal writes the version before a type's first value
+        in && is_versioned(*in) && !class_versions_.contains(*in->type)) {
+      class_versions_[*in->type] = *static_cast<const std::uint32_t*>(value);
+      return;
+    }
     note_own_bytes();
     auto name = name_of(value, extent);
     if (open_.back().made.sort == shape_sort::record
@@ -74,7 +88,7 @@ public:
     }
     const bool is_alternative = open_.back().of && open_.back().made.sort == shape_sort::choice;
     const bool is_cut = open_.size() >= levels_max || encloses_itself(of)
-                        || (of.may_have_invariants && is_invented());
+                        || (of.may_have_invariants && !is_versioned(of) && is_invented());
     open_.push_back({{is_cut ? shape_sort::opaque : of.sort, std::move(name)}, &of, value, extent});
     if (is_alternative && of.is_foreign)
       name_after(*of.type);
@@ -107,7 +121,12 @@ private:
     std::size_t since = 0; ///< the version of the next parts, if they are added fields
     std::map<std::size_t, std::size_t> counts = {}; ///< of the parts, by `since`
     bool has_other_data = false;                    ///< it writes temporaries or bare bytes
+    std::size_t reach = 0;                          ///< the end of the last stored field
   };
+
+  [[nodiscard]] bool is_versioned(const shape& of) const {
+    return of.has_class_version && mode_ != trace_mode::as_released;
+  }
 
   [[nodiscard]] static bool is_empty_place(const layout_node& one) {
     return one.sort == shape_sort::opaque && one.name.empty();
@@ -155,6 +174,7 @@ private:
       return {};
     if (offset_in(in.value, value) >= in.extent)
       in.has_other_data = in.made.has_own_load = true;
+    in.reach = std::max(in.reach, offset_in(in.value, value) + extent);
     const auto position = field_at(value);
     in.covered.insert(position);
     if (in.of->is_plain && position < in.names.size() && in.names.size() > 1)
@@ -170,7 +190,7 @@ private:
     if (of.declared.spelling)
       own.names = names_in(of.declared.spelling);
     own.made.type = type_name(of);
-    own.made.has_own_load = of.has_own_load;
+    own.made.has_own_load = of.has_own_load && !is_versioned(of);
     const bool is_number = of.sort == shape_sort::integer || of.sort == shape_sort::real;
     own.made.size = static_cast<std::uint32_t>(is_number ? own.extent : of.count);
     if (is_number)
@@ -178,10 +198,26 @@ private:
     if (of.unfold)
       of.unfold(archive_, own.value);
     note_own_bytes();
-    for (std::size_t i = 0; i < own.names.size() && !own.has_other_data; ++i)
+    if (is_versioned(of) && !std::exchange(own.made.has_own_load, true))
+      own.made.size = class_versions_[*of.type] + 1;
+    if (!own.has_other_data)
+      note_omissions(own);
+  }
+
+  /// A base can store the fields of its derived class, through a cast.
+  void note_omissions(const level& own) {
+    const auto& of = *own.of;
+    if (of.inherited_bytes && own.reach <= *of.inherited_bytes)
+      omitted_.insert(
+          understudy::detail::readable_name(*of.type)
+          + ": it inherits serialize, so the values of its own fields get lost. Give it "
+            "a serialize that passes the base and those fields");
+    for (std::size_t i = 0; i < own.names.size(); ++i)
       if (!own.covered.contains(i) && of.declared.places[i].size > 0)
         omitted_.insert(understudy::detail::readable_name(*of.type)
-                        + ": serialize leaves out the field `" + own.names[i] + '`');
+                        + ": serialize leaves out the field `" + own.names[i]
+                        + "`, so its value gets lost. Pass it to the archive, or mark it with "
+                          "not_stored");
   }
 
   /// The types of libraries have no name, because that can differ between their releases.
@@ -206,11 +242,13 @@ private:
     }
   }
 
-  bool all_fields_;
+  trace_mode mode_;
   output_archive archive_;
   std::list<level> open_;
   std::set<std::string> omitted_;
   std::map<std::string, std::size_t> positions_;
+  std::map<std::size_t, mark_limit> limits_; ///< by the position in the result
+  std::map<std::type_index, std::uint32_t> class_versions_;
 };
 
 } // namespace understudy::wire::detail

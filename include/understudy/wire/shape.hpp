@@ -48,6 +48,9 @@ struct shape {
   bool has_own_load = false;
   bool is_plain = false;
   bool may_have_invariants = false; ///< its `save` may crash on a value that no `load` has filled
+  bool has_class_version = false;   ///< its `serialize` takes cereal's version
+  /// Set if the type has more data than the base whose `serialize` it inherits: that base's bytes.
+  std::optional<std::size_t> inherited_bytes = {};
 };
 
 class tracer {
@@ -93,14 +96,38 @@ template <class... Ts> consteval shape shape_with(shape_sort sort) {
 template <class T>
 concept pointer_like = !std::is_array_v<T> && requires(T& one) { *one; };
 
+template <class T>
+concept shows_fields = (plain_struct<T> || !hides_array<T>) && binds_fields<T>;
+
 /// Returns true if `T` has pointers or optional values, or if its fields are unknown.
 template <class T> consteval bool may_have_pointers() {
   [[maybe_unused]] const auto find
       = []<class... Ts>(Ts&...) { return std::bool_constant<(pointer_like<Ts> || ...)>{}; };
-  if constexpr (binds_fields<T>)
+  if constexpr (shows_fields<T>)
     return decltype(binder<count_fields<T>()>::unpack(specimen<T>.value, find))::value;
   else
     return true;
+}
+
+template <class Base, class Result, class... Version>
+Base* declarer_of(Result (Base::*)(output_archive&, Version...));
+
+/// The padding of a base can hide a further field, which then shows only in an aggregate.
+template <class T> consteval std::optional<std::size_t> inherited_bytes() {
+  if constexpr (requires { detail::declarer_of(&T::template serialize<output_archive>); }) {
+    using base = std::remove_pointer_t<decltype(detail::declarer_of(
+        &T::template serialize<output_archive>))>;
+    if constexpr (std::is_same_v<base, T> || std::is_empty_v<T>)
+      return {};
+    else if constexpr (std::is_empty_v<base>)
+      return 0;
+    else if constexpr (sizeof(T) > sizeof(base) || requires(base (&make)()) {
+                         requires std::is_aggregate_v<T>;
+                         T{make(), false};
+                       })
+      return sizeof(base);
+  }
+  return {};
 }
 
 template <class T> consteval shape record_shape() {
@@ -115,8 +142,12 @@ template <class T> consteval shape record_shape() {
                   && !cereal::traits::has_non_member_serialize<T, output_archive>::value) {
       made.has_own_load = true;
       made.may_have_invariants = may_have_pointers<T>();
+      made.has_class_version
+          = cereal::traits::has_member_versioned_serialize<T, output_archive>::value
+            || cereal::traits::has_non_member_versioned_serialize<T, output_archive>::value;
     }
-    if constexpr (binds_fields<T>)
+    made.inherited_bytes = inherited_bytes<T>();
+    if constexpr (shows_fields<T>)
       made.declared = fields_of<T>;
   }
   return made;

@@ -70,18 +70,19 @@ template <class T> union unborn {
 };
 template <class T> inline unborn<T> specimen;
 
-/// Initializes any field. `position` only allows the expansion of a pack.
+/// Initializes any field. `position` only allows the expansion of a pack. With `const&&`, the
+/// constructor of an optional JSON value would accept this type, and then fail to compile.
 struct any_field {
   std::size_t position;
-  template <class T> operator T() const&& { __builtin_unreachable(); }
+  template <class T> operator T() const { __builtin_unreachable(); }
 };
 
 template <class Whole, bool HasData> struct any_base {
   template <class T>
     requires(std::is_base_of_v<T, Whole> && !std::same_as<T, Whole>
              && !(HasData && std::is_empty_v<T>))
-  operator T() const&&;
-  template <class T> operator T() const&& = delete;
+  operator T() const;
+  template <class T> operator T() const = delete;
 };
 
 template <class T, bool BaseHasData = false>
@@ -247,12 +248,12 @@ template <class T> consteval bool is_unnamed() {
 class any_named {
   template <class T>
     requires((std::is_class_v<T> || std::is_union_v<T>) && is_unnamed<T>())
-  operator T() const&& {
+  operator T() const {
     __builtin_unreachable();
   }
 
 public:
-  template <class T> operator T() const&& { __builtin_unreachable(); }
+  template <class T> operator T() const { __builtin_unreachable(); }
   std::size_t position;
 };
 
@@ -266,6 +267,17 @@ template <class T> consteval std::size_t count_initializers() {
   else
     return most_initializers<T, 0, named_elements_max>();
 }
+
+template <class T, std::size_t... More> consteval bool takes_more(std::index_sequence<More...>) {
+  return (takes<T>(std::make_index_sequence<count_initializers<T>() + 2 + More>{}) || ...);
+}
+
+/// An array of elements without a default constructor takes all its initializers or none. So the
+/// count of the fields ends before it.
+template <class T>
+concept hides_array = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_empty_v<T>
+                      && !derived_aggregate<T>
+                      && takes_more<T>(std::make_index_sequence<named_fields_max>{});
 
 /// `names_fields` for any type. A structured binding fails to compile with an anonymous member.
 template <class T>

@@ -137,6 +137,13 @@ template <codable T>
   }
 }
 
+/// Gives `older`, a new value, the fields of `value` up to `version`. Fails if two keys then merge.
+template <codable T>
+[[nodiscard]] expected<void> copy_as_of(std::uint32_t version, const T& value, T& older) {
+  return decode_in(version, encode_in({version}, value).view(), "a value without its new fields",
+                   older);
+}
+
 /// Returns the error of `decode_layered`, which has failed to read `data`.
 [[nodiscard]] UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> data,
                                                                  failure&& why);

@@ -33,8 +33,13 @@ public:
       out_ << "These steps are final. After each, the older builds cannot run in this cluster:\n";
     for (const auto& step : steps)
       out_ << "  " << printable(step) << std::endl;
-    for (const auto& step : steps)
+    for (const auto& step : steps) {
       take(step);
+      out_ << "done: " << printable(step) << std::endl;
+    }
+    for (const auto& step : steps.empty() ? steps : open_steps())
+      if (step.starts_with("raise-kinds")) // with `service_version`, it is a part of `use-version`
+        take(step);
     out_ << "the update is complete\n";
   }
 
@@ -46,6 +51,9 @@ private:
       if (const auto problem = one["report"]["problem"].text; !problem.empty())
         service_.refuse("nothing has changed, because " + one["name"].text
                         + " reports: " + problem);
+    for (const auto& one : status["members"].items)
+      for (const auto& remark : one["report"]["remarks"].items)
+        out_ << printable(one["name"].text + " reports: " + remark.text) << std::endl;
   }
 
   /// A node lists the steps in their safe order, as commands of nodectl.
@@ -69,7 +77,6 @@ private:
     if (!member.empty())
       what.query.emplace_back("member", member);
     service_.ask(what);
-    out_ << "done: " << printable(step) << std::endl;
     const auto end = std::chrono::steady_clock::now() + as_duration(told_.timeout);
     while (std::ranges::count(open_steps(), step) > 0 && std::chrono::steady_clock::now() < end)
       std::this_thread::sleep_for(std::chrono::milliseconds{20});

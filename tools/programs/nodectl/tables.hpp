@@ -13,6 +13,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -193,6 +195,25 @@ struct member_view {
   return steps.empty() ? protocol_hint(status) : "to finish the update: " + steps + '\n';
 }
 
+/// Returns a line for each remark of the nodes that have replied or reported, with their names.
+[[nodiscard]] inline std::string remark_lines(const std::vector<nlohmann::json>& all) {
+  std::map<std::string, std::set<std::string>> names_by_text;
+  for (const auto& status : all) {
+    for (const auto& text : texts_in(status, "remarks"))
+      names_by_text[text].insert(called(status));
+    for (const auto& m : items_in(status, "members"))
+      for (const auto& text : texts_in(part_in(m, "report"), "remarks"))
+        names_by_text[text].insert(called(m));
+  }
+  std::string lines;
+  for (const auto& [text, names] : names_by_text) {
+    for (const auto& name : names)
+      lines += name + (name == *names.rbegin() ? ": " : ", ");
+    lines += text + '\n';
+  }
+  return lines;
+}
+
 /// Returns a line about the loss of a zone, if `reply` has one.
 [[nodiscard]] inline std::string survival_line(const nlohmann::json& reply) {
   const auto zones = part_in(reply, "zones");
@@ -254,23 +275,29 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
   for (const auto& s : all)
     if (std::ranges::find(listed, text_in(s, "id")) == listed.end())
       rows.push_back(detail::row_of(detail::view_of(s, all), best));
+  const bool has_one_version = number_in(best, "service_version") > 0;
+  const auto version = text_in(best, has_one_version ? "service_version" : "version_in_use");
+  if (version != text_in(best, "version_in_use")) // the column has the version of `mailboxes`
+    for (auto& row : rows)
+      row.erase(row.begin() + 4);
   detail::add_zone_column(rows, items_in(best, "members"));
   std::string text = table(rows) + leader + " leads in term " + text_in(best, "term") + ", "
                      + std::to_string(items_in(best, "voters").size()) + " vote, entry "
                      + text_in(part_in(best, "log"), "commit") + " is committed";
-  if (const auto version = text_in(best, "version_in_use"); !version.empty())
+  if (!version.empty())
     text += ", version " + version + " is used";
   text += '\n';
   for (const auto& s : all)
     for (const auto& d : items_in(s, "divergences"))
-      text += called(s) + " differs from " + called(d) + " in entries " + text_in(d, "first")
-              + " to " + text_in(d, "last") + '\n';
+      if (text_in(d, "id") != text_in(s, "id"))
+        text += called(s) + " differs from " + called(d) + " in entries " + text_in(d, "first")
+                + " to " + text_in(d, "last") + '\n';
   text += detail::survival_line(best);
   if (const auto zone = text_in(best, "leader_zone"); !zone.empty())
     text += "the leader should be in " + zone + '\n';
   for (const auto& wish : detail::texts_in(best, "unmet_wishes"))
     text += wish + '\n';
-  text += detail::update_line(best);
+  text += detail::remark_lines(all) + detail::update_line(best);
   if (detail::is_true(best, "changing"))
     text += "a change of the voters or the roster is in progress\n";
   if (const auto plan = text_in(best, "plan");

@@ -19,6 +19,9 @@ namespace understudy {
 
 class incarnations;
 struct machine_kind;
+namespace detail {
+class state_checks;
+} // namespace detail
 
 /// The state that the actors of one incarnation share with the node's handles. Thread-safe.
 struct node_context {
@@ -42,8 +45,9 @@ struct node_context {
   /// Completes calls outside of the event loop, and outside of CAF's threads, which may all wait.
   /// Set before the actors start.
   std::unique_ptr<const detail::side_thread> replies;
-  const machine_kind* kind = nullptr; ///< set before the actors start
-  bool accepts_types = false;         ///< set before the actors start
+  const machine_kind* kind = nullptr;           ///< set before the actors start
+  bool accepts_types = false;                   ///< set before the actors start
+  std::shared_ptr<detail::state_checks> checks; ///< null for a client; set before the actors start
   call_intake calls;
   exit_latch exits;                     ///< counts the node's running actors
   std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles

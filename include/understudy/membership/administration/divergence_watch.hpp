@@ -41,7 +41,8 @@ public:
 
   /// Asks the replica for a sample when that is due. Forgets members that have left the roster.
   void pump(monitor_context s) {
-    std::erase_if(found_, [&](const divergence& d) { return !find(s.roster(), d.peer); });
+    std::erase_if(
+        found_, [&](const divergence& d) { return d.peer != s.self && !find(s.roster(), d.peer); });
     const auto* leader = find(s.roster(), s.view.leader);
     if (!samples_ || s.view.leads || !leader || leader->protocol_version < digests_since)
       return;
@@ -61,16 +62,20 @@ public:
   void compared(digests_compared& result, monitor_context s) {
     if (!result.own.sums.empty())
       s.out.send(result.peer, std::move(result.own));
-    if (!result.difference || std::ranges::count(found_, result.peer, &divergence::peer) > 0)
+    const auto peer = result.peer ? result.peer : s.self;
+    if (!result.difference || std::ranges::count(found_, peer, &divergence::peer) > 0)
       return;
-    const auto& found = found_.emplace_back(*result.difference);
+    auto& found = found_.emplace_back(*result.difference);
+    found.peer = peer;
     s.out.tell(node_event{.what = node_event::kind::diverged,
                           .who = found.peer,
                           .index = found.first,
-                          .detail = s.label(s.self) + " and " + s.label(found.peer)
-                                    + " have applied the entries "
-                                    + std::to_string(found.first.value) + " to "
-                                    + std::to_string(found.last.value) + " differently"});
+                          .detail = peer == s.self
+                                        ? detail::changed_replay(found)
+                                        : s.label(s.self) + " and " + s.label(found.peer)
+                                              + " have applied the entries "
+                                              + std::to_string(found.first.value) + " to "
+                                              + std::to_string(found.last.value) + " differently"});
   }
 
   /// Returns at most one difference for each member.

@@ -5,13 +5,16 @@
 /// Compares the types of this build with those that the cluster has recorded, and declares them.
 
 #include <understudy/core/assert.hpp>
+#include <understudy/core/digest.hpp>
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/layout_votes.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 
 namespace understudy::detail {
@@ -32,7 +35,7 @@ public:
         || s.view.committed.content->layout.digest != compared_)
       return order_.withdraw(requests);
     const declare_versions vote{
-        .who = s.self, .protocol_version = declare_versions::of_layout, .layout = own_};
+        .who = s.self, .protocol_version = declare_versions::of_layout, .layout = vote_};
     static_cast<void>(
         order_.pump(vote, s.now + options.order_patience, options.seat_retry, requests, s));
   }
@@ -49,30 +52,52 @@ private:
     if (recorded.version > options.self.machine_version
         || std::exchange(compared_, recorded.digest) == recorded.digest)
       return;
-    auto doubt = options.types.check(recorded);
-    if (!doubt)
+    const auto doubt = options.types.check(recorded);
+    if (!doubt && recorded.digest != vote_.digest) // otherwise only the queries differ
       throw invariant_broken{doubt.error().detail};
-    if (!doubt->empty())
-      warn(std::move(*doubt), s);
+    if (!doubt || !doubt->empty())
+      warn(doubt ? *doubt : doubt.error().detail, s);
+  }
+
+  /// Returns the record itself if this member needs no vote.
+  [[nodiscard]] static recorded_layout choose(const wire::detail::build_types& types,
+                                              const configuration& in) {
+    auto own = layout_for(in, types);
+    if (in.layout.version < in.machine_version)
+      return own;
+    if (own.types == in.layout.types)
+      return in.layout;
+    if (types.overrides) // an operator can also accept other queries
+      return {own.version, digest_of(own.types.view(), own.version), own.types};
+    if (in.protocol_version < command_counts_since)
+      return in.layout;
+    if (types.extends(in.layout))
+      return own;
+    own.digest = 0;
+    return wire::detail::commands_in(own) == recorded_commands(in) ? in.layout : own;
   }
 
   /// A member votes again if the last member that disagreed has left.
   [[nodiscard]] bool has_to_vote(const monitor_options& options, const configuration& in) {
-    const auto vote = layout_vote_of(in, options.self.id);
-    const bool is_open = in.layout.version < in.machine_version || options.types.overrides;
-    if (in.protocol_version < layouts_since || in.machine_version > options.self.machine_version
-        || (!is_open && !vote))
+    if (in.protocol_version < layouts_since || in.machine_version > options.self.machine_version)
       return false;
-    if (own_.version != in.machine_version)
-      own_ = options.types.layout_in(in.machine_version);
-    if (own_.digest == in.layout.digest)
-      return vote.has_value();
-    return vote != own_.digest || all_vote_for(in, own_);
+    if (const std::tuple now{in.protocol_version, in.machine_version, in.layout.digest};
+        std::exchange(chosen_for_, now) != now) {
+      vote_ = choose(options.types, in);
+      wanted_.reset();
+      if (vote_ != in.layout)
+        wanted_ = {options.self.id, vote_.digest, wire::detail::commands_in(vote_)};
+    }
+    if (!wanted_)
+      return layout_vote_of(in, options.self.id).has_value();
+    return std::ranges::count(in.layout_votes, *wanted_) == 0 || all_vote_for(in, vote_);
   }
 
   bool has_begun_ = false;
   std::uint64_t compared_ = 0; ///< the digest of the last layout that was compared
-  recorded_layout own_;
+  std::tuple<std::uint32_t, std::uint32_t, std::uint64_t> chosen_for_;
+  recorded_layout vote_;
+  std::optional<layout_vote> wanted_; ///< in the configuration
   own_order order_;
 };
 

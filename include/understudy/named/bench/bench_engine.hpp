@@ -41,9 +41,11 @@ public:
   }
 
   expected<void> host(std::vector<hosted_kind> kinds, const host_options& options) override {
-    auto terms = terms_for(kinds, options);
+    auto terms = terms_for(kinds, options, log_.kind());
     if (!terms)
       return tl::unexpected{std::move(terms.error())};
+    if (is_updating_ && !host_) // the first host sets the version of the kinds
+      submit(mail::join{{++holder_.value}, duration_max, std::max(terms->version, 2U) - 1});
     const auto token = submit(mail::join{{holder_.value + 1}, duration_max, terms->version});
     if (!token)
       return tl::unexpected{token.error()};
@@ -52,8 +54,28 @@ public:
         structures::detail::types_of(kinds, terms->version, false, [this](std::string_view line) {
           context_.warnings.emplace_back(line);
         }));
+    kinds_version_ = terms->version;
     host_.emplace(context_, std::move(kinds), *token, std::move(*terms));
     return settle();
+  }
+
+  expected<void> begin_update(std::uint32_t machine_version) override {
+    if (log_.index().value > 1)
+      return fail(errc::rejected, "begin_update must be the first call of a bench");
+    is_updating_ = true;
+    log_.begin_at(machine_version);
+    return log_.health();
+  }
+
+  expected<void> finish_update() override {
+    settle();
+    is_updating_ = false;
+    log_.use_newest_version();
+    if (!host_)
+      return settle();
+    return call(context_.boxes.route,
+                command{.body = encode_command<mailboxes>(mail::raise_version{kinds_version_})})
+        .map([](const auto&) {});
   }
 
   expected<void> advance(interval length) override {
@@ -210,6 +232,8 @@ private:
   name_reader reader_{calls_};
   instant callers_wake_ = instant::max();
   std::optional<bench_host> host_;
+  std::uint32_t kinds_version_ = 1; ///< of the host
+  bool is_updating_ = false;
   holder_id holder_ = {}; ///< of the host's lease
   instant renewal_ = actors_.now() + duration_max / 2;
 };

@@ -40,7 +40,7 @@ public:
       : bench_driver{context.boxes}, context_{context},
         kinds_{serve_kinds(context.system, kinds, false)},
         lease_{token, std::make_shared<std::atomic<instant>>(instant::max())},
-        host_{*this, token, std::move(terms)} {}
+        resets_{field_resets::of(terms, 0)}, host_{*this, token, std::move(terms)} {}
 
   [[nodiscard]] instant wake_time() const { return wake_; }
 
@@ -78,6 +78,10 @@ private:
     };
     link->report_step = [this, tell, to = what.name, number = what.number](handler_step made) {
       tell([=, this] { host_.on_step(to, number, made, now_); });
+    };
+    link->resets = resets_;
+    link->resets.report = [this, tell](wire::detail::type_lister* type, std::uint32_t version) {
+      tell([=, this] { host_.on_reset(type, version); });
     };
     const auto& kind = kinds_.find(mail::kind_in(what.name))->second;
     const auto actor
@@ -118,6 +122,7 @@ private:
   std::set<mail::turn_number> repeated_; ///< the attempts that are in their second run
   instant now_ = {};
   instant wake_ = instant::max();
+  field_resets resets_;
   mail::host host_;
 };
 

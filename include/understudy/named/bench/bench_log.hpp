@@ -10,8 +10,10 @@
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/settings.hpp>
 #include <understudy/replica/thrown_by.hpp>
+#include <understudy/replica/unused_fields.hpp>
 
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,11 +25,27 @@ namespace understudy::structures::detail {
 class bench_log {
 public:
   /// Uses the newest version of `machine`, as a new cluster does.
-  explicit bench_log(std::unique_ptr<machine_port> machine) : machine_{std::move(machine)} {
-    if (const auto version = machine_->kind().version; version > 1)
+  explicit bench_log(std::unique_ptr<machine_port> machine) : blank_{std::move(machine)} {
+    begin_at(kind().version);
+  }
+
+  /// Returns to the initial state, in `version`.
+  void begin_at(std::uint32_t version) {
+    version_ = version;
+    machine_ = blank_->copy();
+    if (version > 1)
       guard([&] { machine_->use_version(version); });
   }
 
+  void use_newest_version() {
+    if (const auto before = std::exchange(version_, kind().version); before != version_)
+      guard([&] {
+        reset_unused_fields(machine_, *blank_, before);
+        machine_->use_version(version_);
+      });
+  }
+
+  [[nodiscard]] const machine_kind& kind() const { return blank_->kind(); }
   [[nodiscard]] log_index index() const { return at_.index; }
   [[nodiscard]] log_time now() const { return at_.stamp; }
   [[nodiscard]] std::optional<log_time> due() const { return due_; }
@@ -69,6 +87,10 @@ private:
                                        + std::to_string(limit));
     if (auto checked = machine_->kind().check(body); !checked)
       return tl::unexpected{std::move(checked.error())};
+    if (const auto since = kind().since_in(body); since > version_)
+      return fail(errc::version_not_in_use, "the command needs version " + std::to_string(since)
+                                                + ", but the bench uses "
+                                                + std::to_string(version_));
     ++at_.index;
     auto result = machine_->apply(body, at_, nullptr);
     if (!result)
@@ -88,7 +110,9 @@ private:
       stop({errc::machine_stopped, "the state machine threw: " + *thrown});
   }
 
+  std::unique_ptr<const machine_port> blank_;
   std::unique_ptr<machine_port> machine_;
+  std::uint32_t version_ = 1;
   /// Begins after the log time 0, which `mailboxes` takes for "never".
   applied_at at_{.index = {1}, .term = {1}, .stamp = {std::chrono::seconds{1}}, .session = {1}};
   std::optional<log_time> due_;

@@ -124,7 +124,7 @@ private:
   [[nodiscard]] bool has_fit_message(instant now) {
     while (!unsent_.empty()) {
       const auto& first = open_.at(*unsent_.begin());
-      const auto fits = check_.verdict_on(first.types, first.what.to, now);
+      const auto fits = check_.verdict_on(first.types, first.what, now);
       if (!fits || *fits)
         return fits.has_value();
       end(*unsent_.begin(), tl::unexpected{fits->error()});
@@ -139,7 +139,7 @@ private:
     auto space = sending_.space();
     for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
       const auto& one = open_.at(*i);
-      const auto fits = check_.verdict_on(one.types, one.what.to, now);
+      const auto fits = check_.verdict_on(one.types, one.what, now);
       if (!fits || !*fits || !space.admits(one.what.size()) || is_in_flight(one))
         break;
       batch.items.push_back({one.what, *i, one.wants_answer});

@@ -6,8 +6,11 @@
 
 #include <understudy/following/error_table.hpp>
 #include <understudy/named/calls/channel.hpp>
+#include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
+#include <understudy/wire/request.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
@@ -16,15 +19,15 @@
 
 namespace understudy::structures::detail {
 
-/// The first message waits for one query. While a kind has no layout of its hosts or is refused,
-/// its messages cause a further query each second, for which they do not wait.
+/// The first message waits for one query. Later messages cause a further query each second, for
+/// which they wait only if a host seems to lack them.
 class sender_check {
 public:
   explicit sender_check(mail::call_driver& driver) : calls_{driver} {}
 
   /// Returns none while the message has to wait. A message without `types` always passes.
   [[nodiscard]] std::optional<expected<void>>
-  verdict_on(const understudy::detail::kind_outline* types, const mail::address& to, instant now) {
+  verdict_on(const understudy::detail::kind_outline* types, const mail::letter& what, instant now) {
     if (!types)
       return expected<void>{};
     if (!recorded_) {
@@ -33,15 +36,21 @@ public:
     }
     auto found = verdicts_.find(types);
     if (found == verdicts_.end())
-      found = verdicts_
-                  .emplace(types, judge({to.substr(0, to.find('/')),
-                                         {types->list},
-                                         types->since,
-                                         types->version}))
-                  .first;
-    if (!found->second.is_final && now >= outdated_at_)
+      found = verdicts_.emplace(types, judge({what.to.substr(0, what.to.find('/')), *types})).first;
+    const auto parts = wire::split_request(what.body.data.view());
+    const bool is_lacking = found->second.result && parts && parts->tag >= found->second.messages
+                            && what.body.version <= census_.version;
+    if (now >= read_at_ + (is_lacking ? period / 10 : period)) {
       read(now);
-    return found->second.result;
+      if (is_lacking)
+        return std::nullopt;
+    }
+    if (!is_lacking)
+      return found->second.result;
+    return fail(errc::version_not_in_use,
+                "a host lacks the message to " + what.to
+                    + ": update all hosts. A new message needs `static constexpr std::uint32_t "
+                      "since = N;`");
   }
 
   [[nodiscard]] instant wake_time(instant now) const { return calls_.wake_time(now); }
@@ -51,20 +60,17 @@ private:
 
   struct verdict {
     expected<void> result;
-    bool is_final = false;
+    std::size_t messages = 0; ///< that all hosts of the kind have
   };
 
   /// The session keeps the order, so a provisional layout precedes the first message.
   [[nodiscard]] verdict judge(const kind_types& own) {
-    const auto stored = recorded_->find(own.name);
-    if (stored != recorded_->end()) {
-      const auto result = own.check(*recorded_).map([](const auto&) {});
-      return {result, result && !layout_table::is_provisional(stored->second)};
-    }
-    if (can_record_ && declared_.insert(own.name).second)
-      calls_.submit(mail::declare_layouts{.kinds = {{own.name, own.types.layout_in(own.known, 1)}}},
+    if (const auto version = std::min(own.known, census_.version);
+        can_record_ && own.since <= version && !recorded_->contains(own.name)
+        && declared_.insert(own.name).second)
+      calls_.submit(mail::declare_layouts{.kinds = {{own.name, own.types.layout_in(version, 1)}}},
                     period, [](const auto&, instant) {});
-    return {};
+    return {own.check(*recorded_).map([](const auto&) {}), census_.of(own.name).fewest_messages};
   }
 
   /// If the node has stopped, the command reports that.
@@ -72,14 +78,15 @@ private:
     if (!calls_.is_free(now))
       return;
     calls_.ask_leader(mail::read_layouts{}, period, [this](const auto& got, instant then) {
-      const auto code = got ? errc::none : got.error().code;
-      can_record_ = got && got->can_record;
-      if (got)
-        recorded_ = got->recorded;
-      else if (!recorded_ && understudy::detail::is_lasting_error(code))
+      read_at_ = then;
+      if (!got && !recorded_ && understudy::detail::is_lasting_error(got.error().code))
         recorded_.emplace();
+      if (!got || (recorded_ == got->recorded && can_record_ == got->can_record))
+        return;
+      can_record_ = got->can_record;
+      recorded_ = got->recorded;
+      census_ = kind_census::in(got->recorded);
       verdicts_.clear();
-      outdated_at_ = then + period;
     });
   }
 
@@ -87,7 +94,8 @@ private:
   std::optional<mail::layouts_by_kind> recorded_;
   bool can_record_ = false;
   std::set<std::string> declared_;
-  instant outdated_at_;
+  kind_census census_;
+  instant read_at_;
   std::map<const understudy::detail::kind_outline*, verdict> verdicts_;
 };
 

@@ -63,6 +63,10 @@ public:
       life_.discard(*found, reason, now);
   }
 
+  void on_reset(wire::detail::type_lister* type, std::uint32_t version) {
+    update_.on_reset(type, version);
+  }
+
   void on_probe(instant now) { scheduler_.on_probe(now); }
 
   /// Takes the events of the host's node.
@@ -74,6 +78,7 @@ public:
 
   [[nodiscard]] instant step(instant now) {
     const auto lease_wake = follow_lease(now);
+    const auto update_wake = update_.step(now);
     life_.step(now);
     if (life_.lacks_threads())
       give_up(detail::unfitness::lacks_threads, now);
@@ -92,9 +97,10 @@ public:
     claims_.step(now);
     slots_.hand_over(now);
     intake_.step(now);
-    return std::min({lease_wake, life_.wake_time(), slots_.wake_time(now), ends_.wake_time(now),
-                     results_.wake_time(now), trials_.wake_time(now), scheduler_.wake_time(now),
-                     claims_.wake_time(now), intake_.wake_time(now), declaration_.wake_time(now)});
+    return std::min({lease_wake, update_wake, in_.remarks.step(now), life_.wake_time(),
+                     slots_.wake_time(now), ends_.wake_time(now), results_.wake_time(now),
+                     trials_.wake_time(now), scheduler_.wake_time(now), claims_.wake_time(now),
+                     intake_.wake_time(now), declaration_.wake_time(now)});
   }
 
 private:
@@ -162,6 +168,7 @@ private:
   detail::host_scheduler scheduler_{in_, names_, life_, claims_};
   detail::host_results results_{in_, names_, life_};
   detail::host_declaration declaration_{in_};
+  detail::host_update update_{in_};
   detail::end_reporter ends_{in_.calls, {in_.token, in_.terms.origin}};
   std::optional<std::uint64_t> lapses_;
   instant held_since_ = {}; ///< the end of the newest lapse

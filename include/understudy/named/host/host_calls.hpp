@@ -6,6 +6,8 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/named/host/host_driver.hpp>
+#include <understudy/named/host/remarks.hpp>
+#include <understudy/structures/mailboxes/kind_census.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -80,6 +82,9 @@ struct host_context {
   std::uint64_t other_hosts = 0; ///< that take slots. 0 if the node lacks `take_full`
   log_index known = {};          ///< of the newest work or verdict, which each later query must see
   bool is_held = true;           ///< false while the lease has lapsed
+  host_remarks remarks{driver};
+  kind_census census = {};
+  bool wants_census = false; ///< until `host_declaration` asks for a new one
 };
 
 } // namespace understudy::structures::detail

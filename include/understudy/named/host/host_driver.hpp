@@ -81,6 +81,10 @@ public:
   [[nodiscard]] virtual detail::lease_state lease() const = 0;
 
   virtual void warn(const std::string& text) = 0;
+  /// Replaces the host's remarks in the status of its node.
+  virtual void show(const std::vector<std::string>& /*remarks*/) {}
+  /// Returns the version of the state machine that the cluster uses, or 0 if it is unknown.
+  [[nodiscard]] virtual std::uint32_t cluster_version() const { return 0; }
   virtual void record(const timed_work& of, const detail::attempt_record& what) = 0;
   /// Reports that the host gives up its names, and ends.
   virtual void on_unfit(detail::unfitness why) = 0;
@@ -102,8 +106,10 @@ struct host_terms {
   std::size_t threads = 4;            ///< an estimate of the threads of CAF
   std::size_t queued_max = batch_max; ///< messages of one lane that wait in the host
   std::size_t window_min = 16;        ///< see `host_claims::window`
-  std::uint32_t version = 1;          ///< the highest version of its kinds
+  std::uint32_t version = 1;          ///< of the service, or the highest of its kinds
   std::vector<detail::kind_types> types = {};
+  bool has_one_version = false;  ///< `version` is that of the service
+  std::uint32_t common_from = 0; ///< as in `machine_kind`
 };
 
 } // namespace understudy::structures::mail

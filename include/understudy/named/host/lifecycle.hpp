@@ -8,6 +8,7 @@
 /// concludes once. `trials_.open` is the number of names whose attempt `is_on_trial`.
 
 #include <understudy/named/host/name_table.hpp>
+#include <understudy/named/host/update.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -70,12 +71,26 @@ public:
   void conclude(name_place one, mail::timed_result what, instant now) {
     const auto& work = one->current->work;
     UNDERSTUDY_ASSERT(what.of.turn == work.of.turn, "a result belongs to the current message");
+    if (const auto why = awaited_update(in_, what, work); !why.empty())
+      return defer(one, why, now);
     one->current->lane->policy->complete(what, work, in_.format);
     if (is_failure(what) || is_unheard_error(what, work))
       warn_of(*one, "has failed: " + std::string{what.reply.text()});
     one->attempt.result = std::move(what);
     one->is_new = false;
     names_.move(one, concluded, now);
+  }
+
+  /// Discards a result that needs a later step of an update. The message runs again after a pause.
+  void defer(name_place one, const std::string& reason, instant now) {
+    const auto& work = one->current->work;
+    const interval pause = std::chrono::seconds{std::min<std::uint64_t>(work.deferrals + 1, 3)};
+    in_.remarks.add("a message of the kind " + one->name.substr(0, one->name.find('/'))
+                        + " waits until the update is finished: " + reason,
+                    now + pause + std::chrono::seconds{2});
+    one->actor = nullptr; // it has the changes of the attempt in its memory
+    conclude(one, {{work.of, mail::ending::crashed}, {}, {.pause = pause, .is_deferral = true}},
+             now);
   }
 
   /// Version 1 of `mailboxes` stores no pause, so the host keeps it.

@@ -51,6 +51,16 @@ template <has_carrier M, class Result, class Use>
                                                    use);
 }
 
+/// Appends the commands that an encoded command of `M` carries.
+template <class M>
+void add_carried([[maybe_unused]] const bytes& command, [[maybe_unused]] std::vector<bytes>& to) {
+  if constexpr (has_carrier<M>)
+    if (is_carrier<M>(command))
+      if (const auto all = with_carrier<M, std::vector<bytes>>(
+              command, [](const auto& what) { return what.carried(); }))
+        to.insert(to.end(), all->begin(), all->end());
+}
+
 /// Applies a carrier to `trial`, and returns the first exception of its commands.
 [[nodiscard]] inline std::optional<carried_failure>
 failure_of_carried(machine_port& trial, const bytes& carrier, const applied_at& at) {

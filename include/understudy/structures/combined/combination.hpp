@@ -181,7 +181,9 @@ template <class M> struct combination {
                      .since_in = since_in,
                      .check = check,
                      .name_of = name_of,
-                     .outdated_in = outdated_in};
+                     .outdated_in = outdated_in,
+                     .commands = {counts_in, is_within},
+                     .common_from = common_from<M>};
     for_each_in(version_of<M>, [&]<class Tag>(Tag) {
       const machine_kind& one = kind_of<typename Tag::machine>();
       if (Tag::number == wire::adopted_member)
@@ -192,6 +194,31 @@ template <class M> struct combination {
   }
 
 private:
+  [[nodiscard]] static std::vector<std::uint16_t> counts_in(std::uint32_t version) {
+    std::vector<std::uint16_t> all{commands_traits<M>::size_in(version)};
+    for_each_in(version, [&]<class Tag>(Tag) {
+      all.push_back(commands_traits<typename Tag::machine>::size_in(versions<Tag>::in(version)));
+    });
+    return all;
+  }
+
+  [[nodiscard]] static bool is_within(const bytes& command, std::uint32_t version,
+                                      std::span<const std::uint16_t> counts) {
+    std::vector<bytes> all{command};
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      const auto part = wire::split_address(all[i]);
+      std::size_t position = 0;
+      for_each_in(version, [&]<class Tag>(Tag) {
+        position += Tag::number <= part.member ? 1U : 0U;
+        if (i == 0 && Tag::number == part.member)
+          add_carried<typename Tag::machine>(part.body, all);
+      });
+      if (!is_counted(part.body, counts, part.member == wire::whole_machine ? 0 : position))
+        return false;
+    }
+    return true;
+  }
+
   template <class List, class Accepts>
   [[nodiscard]] static expected<bool> visit_one(List own, const bytes& request,
                                                 std::string_view kind, Accepts& accepts,
@@ -342,7 +369,7 @@ private:
     transaction<M> all{run.machine, run.at, run.version};
     try {
       const typename C::reply result = M::apply(what, all);
-      auto reply = wire::detail::encode_result(result, {all.version(), version_of<M>});
+      auto reply = wire::detail::encode_result(result, {all.version()});
       all.steps_.push_back({.member = wire::whole_machine, .reply = reply});
       report = wire::encode_report(all.steps_);
       return reply;

@@ -23,7 +23,7 @@ namespace understudy {
 /// The member begins with its version `First`. Give a member that was never released its newest
 /// version. After a release `First` never changes, and `raises_member` updates the member.
 template <std::uint16_t Number, class Machine, std::uint32_t First = 1> struct as_member {
-  static_assert(First >= 1 && First <= version_of<Machine>,
+  static_assert(First >= 1 && First <= detail::newest_since<Machine>,
                 "the first version of a member must be from 1 to its `machine_version`");
   static_assert(Number >= 1 && Number <= 9'999, "the number of a member must be from 1 to 9,999");
 
@@ -37,7 +37,7 @@ template <std::uint16_t Number, class Machine, std::uint32_t First = 1> struct a
 /// The combined machine continues that state machine's service: it has the same name, the same
 /// commands, and the same snapshots until a version adds a member. `Released` never changes.
 template <class Machine, std::uint32_t Released> struct adopted {
-  static_assert(Released >= 1 && Released <= version_of<Machine>,
+  static_assert(Released >= 1 && Released <= detail::newest_since<Machine>,
                 "the released version must be from 1 to the adopted machine's `machine_version`");
 
   using machine = Machine;

@@ -134,11 +134,14 @@ public:
 
   void list_types(wire::detail::layout_writer& to, std::uint32_t version) const override {
     to.select({version});
+    to.limit_marks({version_of<M>, detail::has_service_version<M>});
     to.open();
     detail::machine_code<M>::list_types(machine_, to, version);
     to.close();
     members::for_each_in(version, [&]<class Tag>(Tag) {
       to.select({versions<Tag>::fields_in(version).used});
+      constexpr auto newest = versions<Tag>::marks_max;
+      to.limit_marks({newest, detail::has_service_version<M> && newest == version_of<M>});
       to.open(&typeid(Tag));
       code<Tag>::list_types(machine_.template member<Tag>(), to, versions<Tag>::in(version));
       to.close();

@@ -37,7 +37,17 @@ template <class M, class Tag, std::uint32_t Released> constexpr bool explain_mem
   static_assert(Tag::number == wire::adopted_member || versions::first_with(1) > Released,
                 "the adopted machine was released without this member: add adds_member to "
                 "`versions`, with a new machine_version");
-  return explain_machine<typename Tag::machine>();
+  static_assert(versions::ends_own_counts(),
+                "service_version counts all fields and own members. A released service keeps its "
+                "rows, and appends one_version_from<N>, with N above each of its versions");
+  using machine = typename Tag::machine;
+  static_assert(versions::follows || versions::in(version_of<M>) <= version_of<machine>,
+                "a tag or a row names a version above the member's `machine_version`");
+  if constexpr (single_machine<machine>)
+    static_assert(ends_at<machine>(versions::follows ? version_of<M> : version_of<machine>),
+                  "a `since` of the member is above its version: raise `service_version`, or else "
+                  "the member's `machine_version`");
+  return explain_machine<machine>();
 }
 
 template <class M, class C, std::uint32_t Released> constexpr bool explain_own_command() {
@@ -54,18 +64,20 @@ template <class M, class C, std::uint32_t Released> constexpr bool explain_own_c
   return true;
 }
 
+template <class Row, class M>
+concept fits_members = !requires { typename Row::tag; } || member_tag_of<typename Row::tag, M>;
+
 template <class M, std::uint32_t Released, class... Rows>
-constexpr bool explain_table(version_table<Rows...>) {
-  constexpr std::array<std::uint32_t, sizeof...(Rows)> clusters{Rows::cluster...};
-  static_assert((member_tag_of<typename Rows::tag, M> && ...),
-                "`versions` names a tag that is not a member");
-  static_assert(((Rows::cluster > std::max<std::uint32_t>(Released, 1)) && ...),
+constexpr bool explain_table(type_list<Rows...>) {
+  constexpr std::array<std::uint32_t, sizeof...(Rows)> clusters{table_row<Rows>.cluster...};
+  static_assert((fits_members<Rows, M> && ...), "`versions` names a tag that is not a member");
+  static_assert(((table_row<Rows>.cluster > std::max<std::uint32_t>(Released, 1)) && ...),
                 "a row of `versions` needs a new version: above 1, and above the adopted machine's "
                 "released version");
   static_assert(std::is_sorted(clusters.begin(), clusters.end()),
                 "`versions` must be in the order of the cluster's versions");
-  static_assert(version_of<M> >= Released && ((Rows::cluster <= version_of<M>) && ...),
-                "`machine_version` is below a version in `versions`, or below the adopted "
+  static_assert(version_of<M> >= Released && ((table_row<Rows>.cluster <= version_of<M>) && ...),
+                "`service_version` or `machine_version` is below a row, or below the adopted "
                 "machine's released version");
   return true;
 }
@@ -90,10 +102,10 @@ constexpr bool explain_combined(type_list<Tags...>, commands<Cs...>) {
   static_assert(released == 0 || declared_name_bytes<M> == 0,
                 "the adopted machine names the service: remove `service_name`");
   static_assert(names_service<M>, "`service_name` must have at most 255 bytes");
-  static_assert(counts_versions<M>, "`commands` must be listed in the order of their versions, "
-                                    "and none may be newer than `machine_version`");
-  return explain_table<M, released>(typename M::versions{})
-         && (explain_member<M, Tags, released>() && ...)
+  static_assert(counts_versions<M>,
+                "`commands` must be listed in the order of their versions, "
+                "and none may be newer than `service_version` or `machine_version`");
+  return explain_table<M, released>(rows_in<M>{}) && (explain_member<M, Tags, released>() && ...)
          && (explain_own_command<M, Cs, released>() && ...)
          && explain_queries<M>(typename queries_of<M>::type{});
 }

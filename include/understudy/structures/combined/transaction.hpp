@@ -22,6 +22,7 @@
 #include <understudy/structures/combined/version_table.hpp>
 #include <understudy/wire/members.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -81,14 +82,14 @@ public:
                   "`apply` copies the member. If that is cheap, give the member a `freeze()` that "
                   "returns `*this`. Otherwise call `apply_last`");
     keep<Tag>();
-    return step<Tag>(what);
+    return step_in_version<Tag>(what);
   }
 
   /// Applies a command as `apply` does, but without a copy of the member. Once it has returned,
   /// the changes are final. A later refusal or change stops the state machine, like any exception.
   template <member_tag_of<M> Tag, command_of<typename Tag::machine> C>
   typename C::reply apply_last(const C& what) {
-    auto reply = step<Tag>(what);
+    auto reply = step_in_version<Tag>(what);
     is_final_ = true;
     return reply;
   }
@@ -104,6 +105,25 @@ private:
     using versions = detail::member_versions<M, Tag>;
     if (versions::first_for(needs) > version_)
       refuse(versions::lack_of(needs, version_));
+  }
+
+  /// In a service with one version, a member gets the same command from old and new builds.
+  template <class Tag, class C> typename C::reply step_in_version(const C& what) {
+    if constexpr (detail::has_service_version<M>) {
+      using machine = typename Tag::machine;
+      const auto used = std::max(version_, detail::common_from<M> - 1);
+      if (used < version_of<M>
+          && detail::needs_in_list<machine>(encode_or_refuse<machine>(what)).fields > used)
+        if (C older{}; wire::detail::copy_as_of(used, what, older))
+          return step<Tag>(older);
+      // The hosts raise the version of the kinds only a moment after the switch.
+      if constexpr (requires { member<Tag>().lags_behind(what, used); })
+        if (used >= detail::common_from<M> && member<Tag>().lags_behind(what, used)) {
+          keep<Tag>();
+          step<Tag>(typename machine::raise_version{used});
+        }
+    }
+    return step<Tag>(what);
   }
 
   template <class Tag, class C> typename C::reply step(const C& what) {

@@ -5,13 +5,16 @@
 /// Gives each member of a combined machine its version, for each version of the cluster.
 ///
 /// \code
-///   using versions = understudy::version_table<understudy::adds_member<2, warehouse>,
-///                                              understudy::raises_member<3, shop, 2>>;
+///   using versions = understudy::service_version<3, understudy::adds_member<2, warehouse>,
+///                                                understudy::raises_member<3, jobs, 3>>;
 /// \endcode
 ///
 /// Without rows, a member has its first version in all versions of the cluster. So a newer build of
 /// a member behaves as before, until a row raises it. The adopted member has the cluster's version,
 /// up to the version that it was released with. Append rows, and never change a released row.
+///
+/// With `service_version` in place of `version_table`, all added fields and the application's own
+/// members have the cluster's version.
 
 #include <understudy/machine.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
@@ -37,7 +40,7 @@ template <std::uint32_t Cluster, class Tag> struct adds_member {
 template <std::uint32_t Cluster, class Tag, std::uint32_t Version> struct raises_member {
   static_assert(Version > Tag::first_version,
                 "raises_member must name a version above the member's first version");
-  static_assert(Version <= version_of<typename Tag::machine>,
+  static_assert(Version <= detail::newest_since<typename Tag::machine>,
                 "raises_member names a version above the member's `machine_version`");
 
   using tag = Tag;
@@ -82,14 +85,35 @@ struct version_row {
 template <class Row>
 concept row_of_fields = Row::of_fields;
 
-template <class... Rows> constexpr auto rows_of(version_table<Rows...>) {
-  return std::array<version_row, sizeof...(Rows)>{version_row{
-      Rows::tag::number, Rows::cluster, Rows::version, Rows::adds, row_of_fields<Rows>}...};
+template <class Row>
+inline constexpr version_row table_row{Row::tag::number, Row::cluster, Row::version, Row::adds,
+                                       row_of_fields<Row>};
+template <std::uint32_t First>
+inline constexpr version_row table_row<one_version_from<First>>{wire::whole_machine, First};
+
+template <class... Rows> type_list<Rows...> row_types(version_table<Rows...>);
+template <std::uint32_t Version, class... Rows>
+type_list<Rows...> row_types(service_version<Version, Rows...>);
+template <class M> using rows_in = decltype(detail::row_types(typename M::versions{}));
+
+template <class... Rows> constexpr auto rows_of(type_list<Rows...>) {
+  return std::array<version_row, sizeof...(Rows)>{table_row<Rows>...};
 }
 
 /// The versions of the member `Tag` in the combined machine `M`.
 template <class M, class Tag> struct member_versions {
-  static constexpr auto rows = rows_of(typename M::versions{});
+  using machine = typename Tag::machine;
+  static constexpr auto rows = rows_of(rows_in<M>{});
+  /// The member has the version of the cluster from `common_from` on.
+  static constexpr bool follows = has_service_version<M> && !is_structure<machine>;
+  /// The newest mark that the member's types may have.
+  static constexpr std::uint32_t marks_max = has_service_version<M>
+                                                 ? std::min(version_of<M>, newest_fields<machine>)
+                                                 : own_fields<machine>;
+
+  [[nodiscard]] static constexpr bool is_common(std::uint32_t cluster) {
+    return has_service_version<M> && cluster >= std::max<std::uint32_t>(common_from<M>, 1);
+  }
 
   [[nodiscard]] static constexpr bool sets_version(const version_row& row) {
     return row.member == Tag::number && !row.of_fields;
@@ -108,7 +132,7 @@ template <class M, class Tag> struct member_versions {
       else if (row.member == Tag::number && row.adds)
         return 0;
     }
-    return version;
+    return follows && is_common(cluster) ? cluster : version;
   }
 
   /// Returns the first version of the cluster that has the member's `version`, or `no_version`.
@@ -120,7 +144,7 @@ template <class M, class Tag> struct member_versions {
     for (const auto& row : rows)
       if (sets_version(row) && row.version >= version)
         return row.cluster;
-    return no_version;
+    return follows ? std::max({version, common_from<M>, first_with(1)}) : no_version;
   }
 
   /// Returns true if each row of the member raises its version.
@@ -138,7 +162,7 @@ template <class M, class Tag> struct member_versions {
     for (const auto& row : rows)
       if (sets_fields(row) && row.cluster <= cluster)
         used = row.version;
-    return {.used = used, .known = newest_fields<typename Tag::machine>};
+    return {.used = is_common(cluster) ? cluster : used, .known = marks_max};
   }
 
   /// Returns true if each `raises_fields` names an existing member, and a new version.
@@ -150,15 +174,36 @@ template <class M, class Tag> struct member_versions {
     });
   }
 
+  /// Returns true if all the member's own counts end below the first common version.
+  [[nodiscard]] static constexpr bool ends_own_counts() {
+    constexpr auto first = common_from<M>;
+    const auto is_late = [](const version_row& row) {
+      const bool raises = row.version > 1 && follows && sets_version(row);
+      return is_common(row.cluster) && (sets_fields(row) || raises);
+    };
+    if (std::any_of(rows.begin(), rows.end(), is_late))
+      return false;
+    if constexpr (first > 1)
+      return fields_in(first - 1).used < first && (!follows || in(first - 1) < first);
+    else
+      return !follows || Tag::first_version == 1;
+  }
+
+  /// Returns the first version of the cluster that has the added `fields`, or `no_version`.
+  [[nodiscard]] static constexpr std::uint32_t first_with_fields(std::uint32_t fields) {
+    if (fields <= std::max(adopted_through<Tag>, Tag::first_version))
+      return first_with(fields);
+    for (const auto& row : rows)
+      if (fields_in(row.cluster).used >= fields)
+        return row.cluster;
+    return no_version;
+  }
+
   /// Returns the first version of the cluster that can run a request, or `no_version`.
   [[nodiscard]] static constexpr std::uint32_t first_for(needed_versions needs) {
-    const auto first = first_with(needs.type);
-    if (needs.fields <= std::max(adopted_through<Tag>, Tag::first_version))
-      return std::max(first, first_with(needs.fields));
-    for (const auto& row : rows)
-      if (fields_in(row.cluster).used >= needs.fields)
-        return std::max(first, row.cluster);
-    return no_version;
+    const auto by_rows = first_with_fields(needs.fields);
+    return std::max(first_with(needs.type),
+                    is_common(by_rows) ? std::max(needs.fields, common_from<M>) : by_rows);
   }
 
   /// Returns the change of `M` that gives the structure the fields of `version` after `cluster`.
@@ -173,15 +218,16 @@ template <class M, class Tag> struct member_versions {
   [[nodiscard]] static std::string step_to_add_row(std::uint32_t version) {
     const auto next = std::to_string(version_of<M> + 1);
     return "add raises_member<" + next + ", " + tag_name<Tag>() + ", " + std::to_string(version)
-           + "> to the version table, and set machine_version to " + next;
+           + (has_service_version<M> ? "> to service_version, and raise its number to "
+                                     : "> to the version table, and set machine_version to ")
+           + next;
   }
 
   /// Returns the reason why a request cannot run in `cluster`.
   [[nodiscard]] static std::string lack_of(needed_versions needs, std::uint32_t cluster) {
-    using machine = typename Tag::machine;
     const auto needed = first_for(needs);
-    const bool is_apart
-        = counts_fields || (holds_foreign_fields<machine> && needs.fields > version_of<machine>);
+    const bool is_apart = counts_fields || has_service_version<M>
+                          || (holds_foreign_fields<machine> && needs.fields > version_of<machine>);
     if (is_apart && first_for({.fields = needs.fields}) == no_version)
       return "the request sets fields of version " + std::to_string(needs.fields) + " in "
              + member_text<Tag>() + ": " + step_to_add_fields(needs.fields);

@@ -9,6 +9,7 @@
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/host_rules.hpp>
+#include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/message_rules.hpp>
 #include <understudy/structures/mailboxes/name_rules.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
@@ -81,6 +82,10 @@ UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send_keyed& c,
                                                    const applied_at& at) {
   require_version(3);
   return detail::accept_batch(all_, c.batch, c.keys, at);
+}
+
+UNDERSTUDY_SEAM bool mailboxes::lags_behind(const mail::letter& c, std::uint32_t version) const {
+  return !all_.is_new() && c.body.version > all_.version && c.body.version <= version;
 }
 
 UNDERSTUDY_SEAM mail::read_changes::reply mailboxes::query(const mail::read_changes& q) const {
@@ -174,7 +179,26 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::declare_layouts& c, const appl
 }
 
 UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layouts&) const {
-  return {all_.layouts.recorded(), all_.format >= 4};
+  mail::read_layouts::reply found{all_.layouts.recorded(), all_.format >= 4};
+  if (!found.can_record || all_.is_new())
+    return found;
+  for (auto& [kind, layout] : found.recorded) // a sender may have left a later version
+    layout.version = std::min(layout.version, all_.version);
+  detail::kind_census census{all_.version};
+  for (auto next = all_.states.begin();
+       next != all_.states.end() && census.kinds.size() < detail::layout_table::kinds_max;) {
+    const auto kind = next->first.substr(0, next->first.find('/'));
+    census.kinds[kind].is_stored = true;
+    next = all_.states.lower_bound(kind + '0'); // the character after the slash
+  }
+  const auto count = [&](const std::string& kind, std::uint64_t digest) {
+    census.kinds[kind].add_host(understudy::detail::kind_digest::messages_in(digest));
+  };
+  if (all_.layouts.visit_votes(all_.version, count) < all_.slots.hosts().size())
+    for (auto& [kind, one] : census.kinds) // a host has all until it has declared its kinds
+      one.add_host(UINT16_MAX);
+  found.recorded[detail::kind_census::row].types = wire::encode(census);
+  return found;
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at&) {

@@ -16,8 +16,8 @@
 ///   };
 /// \endcode
 ///
-/// The kinds of a host count their versions together. A kind that changes names the new version as
-/// its `machine_version`: see core/machine_version.hpp.
+/// The version of a kind is the highest of its marks, its `since` and its `machine_version`. The
+/// kinds of a host count their versions together.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
@@ -41,8 +41,7 @@ template <class K>
 concept actor_kind
     = std::default_initializable<K> && std::movable<K> && wire::codable<K>
       && understudy::detail::names_kind<K>
-      && understudy::detail::list_traits<typename K::messages>::grows_up_to(version_of<K>)
-      && since_of<K> <= version_of<K>;
+      && understudy::detail::list_traits<typename K::messages>::grows_up_to(UINT32_MAX);
 
 /// `M` is a message of the kind `K`.
 template <class M, class K>
@@ -79,8 +78,11 @@ template <actor_kind K> [[nodiscard]] address address_of(std::string_view name) 
 
 /// Encodes a state in the oldest version that holds it. Older clients can read its older fields.
 template <actor_kind K> [[nodiscard]] payload encode_state(const K& state) {
-  const auto version = version_of<K> > 1 ? wire::oldest_version_for(state) : 1;
-  return {wire::encode_layered(state, {version, version_of<K>}), version};
+  wire::output_archive first;
+  first.select({1});
+  first(state);
+  const auto version = first.skipped_fields() ? wire::oldest_version_for(state) : 1;
+  return {version == 1 ? first.take() : wire::encode_layered(state, {version}), version};
 }
 
 /// Returns the initial state for a name without a stored state.
@@ -95,7 +97,8 @@ namespace detail {
 
 template <actor_kind K, query_of<K> Q> [[nodiscard]] bytes encode_kind_query(const Q& what) {
   constexpr auto tag = understudy::detail::queries_traits<K>::template position<Q>;
-  return wire::encode_request(tag, what, version_of<K>, nullptr, wire::item_order::sorted);
+  return wire::encode_request(tag, what, understudy::detail::any_fields, nullptr,
+                              wire::item_order::sorted);
 }
 
 template <actor_kind K, class M>
@@ -105,7 +108,7 @@ template <actor_kind K, class M>
   static_assert(message_of<M, K>, "the kind must list this message once in its `messages`");
   bytes body;
   if constexpr (understudy::detail::explain_messages(commands<M>{}))
-    body = wire::encode_request(tag, what, version_of<K>, nullptr, order);
+    body = wire::encode_request(tag, what, understudy::detail::any_fields, nullptr, order);
   const auto version
       = std::max({wire::split_request(body.view())->version, since_of<M>, since_of<K>});
   return {mail::address_of<K>(name), {std::move(body), version}, delay};

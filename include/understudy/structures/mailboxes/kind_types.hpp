@@ -8,27 +8,47 @@
 #include <understudy/structures/mailboxes/layout_table.hpp>
 #include <understudy/wire/layout.hpp>
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 namespace understudy::structures::detail {
 
 /// One kind in this build.
 struct kind_types {
-  std::string name = {};
-  wire::detail::build_types types = {};
-  std::uint32_t since = 1;
-  std::uint32_t known = 1; ///< the newest version of the kinds
+  kind_types(std::string kind, const understudy::detail::kind_outline& of, bool overrides = false)
+      : name{std::move(kind)}, types{of.list, overrides, true}, since{of.since}, known{of.version},
+        messages{of.messages} {
+    if (const auto marks = types.marks(); !marks.empty())
+      known = std::max(known, marks.rbegin()->first);
+  }
+
+  std::string name;
+  wire::detail::build_types types;
+  std::uint32_t since;
+  std::uint32_t known; ///< the version of this kind, or of its host
+  std::size_t messages;
 
   /// Works like `build_types::check`.
   [[nodiscard]] expected<std::string> check(const mail::layouts_by_kind& recorded) const {
     const auto found = recorded.find(name);
-    if (found == recorded.end())
+    if (found == recorded.end()
+        || (found->second.version < since && layout_table::is_provisional(found->second)))
       return {};
-    const auto doubt = types.check(found->second, known);
+    const auto doubt = types.check(found->second, std::min(known, found->second.version));
     if (!doubt)
       return fail(doubt.error().code, "kind " + name + ": " + doubt.error().detail);
     return doubt->empty() ? "" : "kind " + name + ": " + *doubt;
+  }
+
+  /// Fails if this build would misread what hosts have stored. A provisional record may be wrong.
+  [[nodiscard]] expected<void> check_stored(const mail::layouts_by_kind& recorded) const {
+    if (const auto found = recorded.find(name);
+        found != recorded.end() && layout_table::is_provisional(found->second))
+      return {};
+    return check(recorded).map([](const auto&) {});
   }
 };
 

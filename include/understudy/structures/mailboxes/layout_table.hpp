@@ -39,7 +39,7 @@ struct declare_layouts {
   fencing_token host = {}; ///< none: a sender declares provisional layouts
   std::uint32_t version = 1;
   layouts_by_kind kinds = {};
-  bool replaces = false; ///< an operator accepts the differences from the recorded layouts
+  bool replaces = false; ///< the layouts extend the records, or an operator accepts them
   template <class Archive> void serialize(Archive& archive) {
     archive(host, version, kinds, replaces);
   }
@@ -83,6 +83,18 @@ public:
         is_settled = false;
     }
     return is_settled;
+  }
+
+  /// Calls `visit(kind, digest)` for the votes of `version`, and returns the number of their hosts.
+  template <class Visit> std::size_t visit_votes(std::uint32_t version, Visit visit) const {
+    std::size_t hosts = 0;
+    for (const auto& [host, one] : votes_)
+      if (one.version == version) {
+        ++hosts;
+        for (const auto& [kind, digest] : one.digests)
+          visit(kind, digest);
+      }
+    return hosts;
   }
 
   void forget(holder_id host) { votes_.erase(host); }

@@ -9,6 +9,7 @@
 
 #include <understudy/core/service_name.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/structures/mailboxes/kind_types.hpp>
 #include <understudy/testing/releases/for_each_request.hpp>
 #include <understudy/testing/releases/hex.hpp>
 #include <understudy/testing/releases/layout.hpp>
@@ -67,7 +68,7 @@ struct kinds_build {
 template <class K> void add_kind_layouts(std::uint32_t version, release_lines& to) {
   if (version < since_of<K>)
     return;
-  const layout_archive layout{{version, version_of<K>}};
+  const layout_archive layout{wire::field_versions{version}};
   const auto group = std::to_string(version);
   to.push_back({kind_key(group, "state", K::kind_name), layout.describe(K{})});
   for_each_request<K>([&]<class R>(const R& request, const request_place& at) {
@@ -153,8 +154,8 @@ void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
 
 template <class... Kinds, class... Samples>
 [[nodiscard]] kinds_build kinds_of(const Samples&... samples) {
-  constexpr auto newest = std::max({version_of<Kinds>...});
-  kinds_build all{newest};
+  using structures::detail::kind_types;
+  kinds_build all{std::max({kind_types{{}, understudy::detail::outline_of_kind<Kinds>}.known...})};
   all.add_layouts = [](std::uint32_t version, release_lines& to) {
     (add_kind_layouts<Kinds>(version, to), ...);
   };

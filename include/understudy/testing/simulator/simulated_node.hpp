@@ -52,6 +52,7 @@ using node_host
   options.core.asks_to_lead_alone = true;
   options.core.machine_freezes = machine->kind().can_freeze;
   options.forwarder.brake_limit = options.membership.leave_limit;
+  options.forwarder.commands = machine->kind().commands;
   if (!options.parts.empty())
     options.forwarder.check = machine->kind().check;
   auto& membership = options.membership;

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Withholds the replies of a kind whose stored states this build would misread.
+
+#include <understudy/named/calls/channel.hpp>
+#include <understudy/structures/mailboxes/kind_types.hpp>
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+/// A kind that fits the record of its hosts costs one query. Any other verdict lasts a second.
+class reader_check {
+public:
+  using taker = std::function<void(const expected<void>&)>;
+
+  explicit reader_check(mail::call_driver& driver) : driver_{driver} {}
+
+  /// Call it after a read of `name` by the query `how`, so that the record is as new as the state.
+  void check(const understudy::detail::kind_outline& types, const mail::address& name, query how,
+             instant now, taker then) {
+    auto& own = kinds_[&types];
+    if (now < own.ends)
+      return then(own.verdict);
+    own.waiting.push_back(std::move(then));
+    if (own.waiting.size() > 1)
+      return;
+    how.body = encode_query<mailboxes>(mail::read_layouts{});
+    driver_.call(std::move(how), timeout,
+                 [&own, &types, kind = name.substr(0, name.find('/'))](const expected<reply>& got,
+                                                                       instant time) {
+                   judge(own, {kind, types},
+                         got.map(&reply::body).and_then(decode_reply<mail::read_layouts>), time);
+                   for (const auto& one : std::exchange(own.waiting, {}))
+                     one(own.verdict);
+                 });
+  }
+
+private:
+  static constexpr interval period = std::chrono::seconds{1};
+  static constexpr interval timeout = std::chrono::seconds{10};
+
+  struct checked_kind {
+    expected<void> verdict;
+    instant ends = instant::min();
+    std::vector<taker> waiting;
+  };
+
+  /// After a failure, an earlier verdict stays.
+  static void judge(checked_kind& own, const kind_types& types,
+                    const expected<mail::read_layouts::reply>& got, instant now) {
+    if (!got && !lacks_layouts(got.error().code)) {
+      if (own.ends == instant::min())
+        own.verdict = tl::unexpected{got.error()};
+      return;
+    }
+    auto recorded = got ? got->recorded : mail::layouts_by_kind{};
+    own.verdict = types.check_stored(recorded);
+    own.ends = own.verdict && !layout_table::is_provisional(recorded[types.name]) ? instant::max()
+                                                                                  : now + period;
+  }
+
+  mail::call_driver& driver_;
+  std::map<const understudy::detail::kind_outline*, checked_kind> kinds_;
+};
+
+} // namespace understudy::structures::detail

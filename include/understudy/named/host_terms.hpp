@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks the kinds and the options of a host, and derives its terms from them.
+
+#include <understudy/named/host/host_driver.hpp>
+#include <understudy/named/named_host.hpp>
+#include <understudy/structures/checks.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+[[nodiscard]] inline complaint check(const host_options& o) {
+  using namespace std::chrono_literals;
+  return first_of(
+      {check_duration("lease", o.lease, 100ms), check_duration("handle_limit", o.handle_limit, 1ms),
+       check_duration("idle_limit", o.idle_limit), check_duration("stop_limit", o.stop_limit),
+       check_range("active_max", o.active_max, 1, 10'000'000)});
+}
+
+[[nodiscard]] inline complaint check(const kind_options& o) {
+  for (const auto pause : o.pauses)
+    if (auto bad = check_duration("a time in pauses", pause))
+      return bad;
+  return first_of({check_range("attempts", o.attempts, 1, 1'000'000),
+                   check_range("threads_max", o.threads_max, 1, 10'000)});
+}
+
+/// Gives the host the version of its service, or else that of its newest kind.
+[[nodiscard]] inline expected<void> add_version(mail::host_terms& to, std::uint32_t given,
+                                                const std::vector<hosted_kind>& kinds,
+                                                const machine_kind& machine) {
+  const auto service = machine.common_from > 0 ? machine.version : given;
+  if (given != 0 && given != service)
+    return fail(errc::invalid_option, "the state machine declares service_version<"
+                                          + std::to_string(service) + ">: remove the option");
+  to.has_one_version = service > 0;
+  to.common_from = machine.common_from;
+  for (const auto& one : kinds) {
+    const auto own = std::max(one.version, one.types ? kind_types{{}, *one.types}.known : 1);
+    if (const auto text = std::to_string(own); to.has_one_version && own > service)
+      return fail(errc::invalid_option,
+                  "kind " + one.name + " is newer than its service: write `"
+                      + (given == 0 ? "service_version<" + text + '>' : ".version = " + text)
+                      + '`');
+    to.version = std::max({to.version, own, service});
+  }
+  return {};
+}
+
+/// Adds the remedy to the refusal of a host that is older than the kinds in use.
+[[nodiscard]] inline failure with_remedy(failure why, const mail::host_terms& terms) {
+  constexpr std::string_view before = " of the kinds, but version ";
+  const auto at = why.detail.find(before);
+  if (at == std::string::npos)
+    return why;
+  const auto rest = why.detail.substr(at + before.size());
+  const auto used = rest.substr(0, rest.find(' '));
+  why.detail += terms.has_one_version
+                    ? ". Run a build whose service has version " + used + " or a later one"
+                    : ". If this build has removed the newest kind, write `static constexpr "
+                      "std::uint32_t machine_version = "
+                          + used + ";` in another kind";
+  return why;
+}
+
+/// Checks the arguments of `spawn_host`. The result has no `origin` yet.
+[[nodiscard]] inline expected<mail::host_terms>
+terms_for(const std::vector<hosted_kind>& kinds, host_options options, const machine_kind& machine,
+          std::optional<interval> service_stop_limit = {}) {
+  if (options.stop_limit == stop_limit_default)
+    options.stop_limit
+        = std::min(service_stop_limit.value_or(std::chrono::seconds{5}), duration_max);
+  if (auto bad
+      = first_of({check(options), check_range("the number of kinds", kinds.size(), 1, 1'000)}))
+    return fail(errc::invalid_option, std::move(*bad));
+  mail::host_terms terms{options.lease, options.handle_limit, options.idle_limit,
+                         options.stop_limit, options.active_max};
+  terms.queued_max = std::max(options.active_max, mail::batch_max);
+  for (const auto& one : kinds) {
+    if (terms.kinds.contains(one.name))
+      return fail(errc::invalid_option, "two kinds have the name " + one.name);
+    if (const auto bad = check(one.options))
+      return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
+    terms.kinds[one.name] = {one.options.attempts, one.options.pauses, one.options.retries_errors};
+    for (const auto& name : one.options.always_on)
+      terms.always_on.push_back(one.name + "/" + name);
+  }
+  return add_version(terms, options.service_version, kinds, machine).map([&] { return terms; });
+}
+
+/// Returns the types of the kinds, and warns of the fields that they leave out.
+[[nodiscard]] inline std::vector<kind_types> types_of(const std::vector<hosted_kind>& kinds,
+                                                      std::uint32_t version, bool overrides,
+                                                      const log_sink& warn) {
+  std::vector<kind_types> all;
+  for (const auto& one : kinds)
+    if (one.types)
+      all.emplace_back(one.name, *one.types, overrides).known = version;
+  for (const auto& one : all)
+    std::ranges::for_each(one.types.omitted_fields(), std::cref(warn));
+  return all;
+}
+
+} // namespace understudy::structures::detail
