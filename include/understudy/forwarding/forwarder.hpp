@@ -104,9 +104,14 @@ public:
       if (a.result && from == view().leader)
         served_until_ = now + options_.proof_time;
       const auto readers = reads_.take(a.id);
-      for (const auto id : readers)
-        if (auto* c = attempt_at(from, id))
-          take_index(id, *c, a, now, out);
+      for (const auto id : readers) {
+        if (auto* c = attempt_at(from, id); c && a.result)
+          reads_.ask_copy(calls_, id, a.result->index, view(), now, out);
+        else if (c && meaning_of(a.result.error().code) == attempt_meaning::elsewhere)
+          end_attempt(id, *c, answer{a}, now);
+        else if (c) // a refusal of the index, such as by a part, is not one of the query
+          calls_.lose_attempt(id, a.result.error().code);
+      }
       if (const auto* c = attempt_at(from, a.id); c && readers.empty())
         end_attempt(a.id, *c, std::move(a), now);
       else
@@ -163,7 +168,7 @@ public:
         return ask(id, *c, m.index, out);
       calls_.close(id, reply{.index = m.index});
       if (rules_.lease_ms > 0) // otherwise the round has spread the index
-        await_entries(m.index, out);
+        reads_.await_entries(m.index, out);
     });
   }
 
@@ -190,7 +195,7 @@ public:
     if (!c || c->phase != call_phase::asking)
       return;
     if (c->reads_here)
-      return end_local_read(*c, m, out);
+      return reads_.end(calls_, *c, m, view(), out);
     const auto& asked = std::get<query>(c->body);
     if (asked.consistency == consistency::linearizable) {
       calls_.end_attempt(m.id, std::move(m.result).map([&](bytes body) {
@@ -267,7 +272,7 @@ public:
       if (now < c.deadline) // otherwise the caller's deadline may just have been short
         finder_.silent(c.at);
     });
-    leave_blocked_replica(now, out);
+    reads_.leave_blocked_replica(calls_, view(), now, out);
     reconcile_offline();
     calls_.regroup(now);
     number_own(now, out);
@@ -459,84 +464,6 @@ private:
     calls_.end_attempt(id, std::move(a.result), a.retry_after, now);
   }
 
-  // -- linearizable queries on this node's copy --------------------------------------------------
-
-  /// Sends one request for all held queries that suit, unless they wait for an earlier request.
-  void ask_for_index(member_id leader, instant now, outbox& out) {
-    if (now < reads_.gathers_until())
-      return;
-    std::vector<request> attempts;
-    calls_.each_held([&](ticket id, call& c) {
-      if (!detail::local_reads::suits(c))
-        return;
-      c.reads_here = true;
-      attempts.push_back(calls_.begin_attempt(id, leader, now));
-    });
-    if (attempts.empty())
-      return;
-    reads_.forget_lost([this](ticket id) { return calls_.find(id) != nullptr; });
-    to_leader_.add(leader, reads_.merge(attempts, now), detail::call_overhead_bytes, out);
-  }
-
-  /// A refusal of the index, such as by a part at the leader, is not one of the query.
-  void take_index(ticket id, call& c, const answer& a, instant now, outbox& out) {
-    if (!a.result && meaning_of(a.result.error().code) == attempt_meaning::elsewhere)
-      return end_attempt(id, c, answer{a}, now);
-    if (!a.result)
-      return calls_.lose_attempt(id, a.result.error().code);
-    const auto index = a.result->index;
-    if (index > view().applied && has_vote(*roster(), self_))
-      await_entries(index, out);
-    calls_.continue_here(c, now);
-    c.read_index = index;
-    reads_.note_asked(c, now);
-    out.tell(ask_replica{id,
-                         std::get<query>(c.body).body,
-                         index,
-                         now + detail::local_reads::index_timeout,
-                         !c.origin,
-                         {},
-                         c.deadline});
-  }
-
-  void leave_blocked_replica(instant now, outbox& out) {
-    if (now >= reads_.next_look().value_or(instant::max())) {
-      reads_.begin_look();
-      for (const auto id : calls_.select(
-               [](const call& c) { return c.reads_here && c.phase == call_phase::asking; }))
-        if (reads_.is_blocked(*calls_.find(id), view(), now))
-          calls_.lose_attempt(id, errc::timed_out);
-        else
-          reads_.note_asked(*calls_.find(id), now);
-    }
-    if (const auto next = reads_.next_look())
-      out.wake(*next);
-  }
-
-  /// Only a refusal by the state machine is final. The leader may know a query that this node
-  /// lacks. A busy replica may have had the entries after the query in its mailbox.
-  void end_local_read(call& c, replica_answer& m, outbox& out) {
-    if (const auto index = std::exchange(c.read_index, {});
-        !m.result && m.result.error().code == errc::timed_out && index != log_index{}
-        && index <= view().commit)
-      return out.tell(
-          ask_replica{m.id, std::get<query>(c.body).body, index, {}, !c.origin, {}, c.deadline});
-    if (!m.result && m.result.error().code != errc::rejected) {
-      c.reads_here = m.result.error().code == errc::timed_out; // then `send_held` counts a miss
-      return calls_.lose_attempt(m.id, m.result.error().code);
-    }
-    reads_.note_served();
-    ++calls_.counters().reads_local;
-    calls_.close(m.id, std::move(m.result).map([&](bytes body) {
-      return reply{.body = std::move(body), .index = m.applied};
-    }));
-  }
-
-  void await_entries(log_index through, outbox& out) {
-    if (through > awaited_)
-      out.tell(entries_awaited{awaited_ = through});
-  }
-
   // -- sessions and attempts ---------------------------------------------------------------------
 
   void follow_roster(const placed_configuration& committed) {
@@ -585,10 +512,9 @@ private:
       out.wake(*later);
     if (!to && !relay)
       return;
-    const bool reads_here
-        = !relay && !membership_.removed() && reads_.is_usable(view(), self_, to, now);
-    if (reads_here)
-      ask_for_index(to, now, out);
+    const bool reads_here = !relay && !membership_.removed() && reads_.is_usable(view(), to, now);
+    if (auto asked = reads_here ? reads_.ask_for_index(calls_, to, now) : std::nullopt)
+      to_leader_.add(to, std::move(*asked), detail::call_overhead_bytes, out);
     calls_.each_held([&](ticket id, call& c) {
       if (reads_here && detail::local_reads::suits(c))
         return out.wake(reads_.gathers_until());
@@ -693,13 +619,12 @@ private:
   bool offline_waiting_ = false; ///< commands were accepted without a known leader
   settings rules_ = {};
   std::optional<instant> served_until_ = {};
-  log_index awaited_ = {}; ///< of the newest `entries_awaited`
 
   call_tracker calls_;
   serving serving_;
   detail::command_copies copies_;
   detail::successor_brake brake_{options_.suspect_after / 2, options_.brake_limit};
-  detail::local_reads reads_;
+  detail::local_reads reads_{self_};
   payload_pool payloads_;
   duplicate_filter seen_;
   members_server members_;

@@ -12,7 +12,8 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/forwarding/call.hpp>
+#include <understudy/core/outbox.hpp>
+#include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/wire/watch.hpp>
 
@@ -36,6 +37,8 @@ public:
   /// Time without any reply after which a replica counts as blocked.
   static constexpr interval stall_timeout = std::chrono::seconds{1};
 
+  explicit local_reads(member_id self) : self_{self} {}
+
   /// Returns true if the next attempt of a held call may use this node's copy.
   [[nodiscard]] static bool suits(const call& c) {
     const auto* asked = std::get_if<query>(&c.body);
@@ -44,13 +47,12 @@ public:
   }
 
   /// Returns true if this node's copy is sound and keeps up, and if `leader` gives read indexes.
-  [[nodiscard]] bool is_usable(const core_view& view, member_id self, member_id leader,
-                               instant now) {
+  [[nodiscard]] bool is_usable(const core_view& view, member_id leader, instant now) {
     const auto* roster = view.committed.content.get();
     if (!roster || view.unfit || now < detour_end_)
       return false;
     std::erase_if(differing_, [&](member_id peer) { return !find(*roster, peer); });
-    return differing_.empty() && knows_protocol(*roster, self, read_indexes_since)
+    return differing_.empty() && knows_protocol(*roster, self_, read_indexes_since)
            && knows_protocol(*roster, leader, read_indexes_since);
   }
 
@@ -61,17 +63,24 @@ public:
     return open_.contains(newest_) ? asked_at_ + gather_time : instant{};
   }
 
-  /// Replaces the attempts of queries with one request for an index.
-  [[nodiscard]] request merge(const std::vector<request>& attempts, instant now) {
-    request made{attempts.front().id, query{.body = bytes{wire::read_index_tag}}};
-    auto& queries = open_[made.id];
-    for (const auto& one : attempts) {
-      queries.push_back(one.id);
-      made.time_left = std::max(made.time_left, one.time_left);
-    }
-    newest_ = made.id;
-    asked_at_ = now;
-    return made;
+  /// Returns one request for all held queries that suit, unless they wait for an earlier request.
+  [[nodiscard]] std::optional<request> ask_for_index(call_tracker& calls, member_id leader,
+                                                     instant now) {
+    if (now < gathers_until())
+      return std::nullopt;
+    std::vector<request> attempts;
+    calls.each_held([&](ticket id, call& c) {
+      if (!suits(c))
+        return;
+      c.reads_here = true;
+      attempts.push_back(calls.begin_attempt(id, leader, now));
+    });
+    if (attempts.empty())
+      return std::nullopt;
+    const auto is_open = [&](ticket id) { return calls.find(id) != nullptr; };
+    while (!open_.empty() && std::ranges::none_of(open_.begin()->second, is_open))
+      open_.erase(open_.begin());
+    return merge(attempts, now);
   }
 
   /// Returns the attempts for which the reply `id` has the index. Empty for any other reply.
@@ -80,33 +89,58 @@ public:
     return found ? std::move(found.mapped()) : std::vector<ticket>{};
   }
 
-  /// Forgets the oldest requests while none of their attempts `is_open`.
-  template <class IsOpen> void forget_lost(IsOpen is_open) {
-    while (!open_.empty() && std::ranges::none_of(open_.begin()->second, is_open))
-      open_.erase(open_.begin());
+  /// Passes a query to the replica, with the index that the leader has given.
+  void ask_copy(call_tracker& calls, ticket id, log_index index, const core_view& view, instant now,
+                outbox& out) {
+    auto& c = *calls.find(id);
+    if (index > view.applied && has_vote(*view.newest.content, self_))
+      await_entries(index, out);
+    calls.continue_here(c, now);
+    c.read_index = index;
+    note_asked(c, now);
+    out.tell(question(id, c, index, now + index_timeout));
+  }
+
+  void await_entries(log_index through, outbox& out) {
+    if (through > awaited_)
+      out.tell(entries_awaited{awaited_ = through});
   }
 
   // -- results -----------------------------------------------------------------------------------
 
-  /// Records that a query waits at the replica.
-  void note_asked(const call& c, instant now) {
-    const auto wait = std::min(replica_timeout, (c.deadline - c.sent_at) / 2);
-    look_at_ = std::min(look_at_.value_or(instant::max()), now + std::max(wait, gather_time));
-  }
   void note_reply(instant now) { replied_at_ = now; }
 
-  /// Returns the time at which to look for blocked queries; none if no query waits.
-  [[nodiscard]] std::optional<instant> next_look() const { return look_at_; }
-  void begin_look() { look_at_.reset(); }
-
-  /// Returns true if a query should leave the replica for the leader. A replica that is only busy
-  /// keeps its queries, because they would otherwise run twice.
-  [[nodiscard]] bool is_blocked(const call& c, const core_view& view, instant now) const {
-    return now - std::max(c.sent_at, replied_at_) >= std::min(
-               view.replica_pauses ? replica_timeout : stall_timeout, (c.deadline - c.sent_at) / 2);
+  /// Only a refusal by the state machine is final. The leader may know a query that this node
+  /// lacks. A busy replica may have had the entries after the query in its mailbox.
+  void end(call_tracker& calls, call& c, replica_answer& m, const core_view& view, outbox& out) {
+    const auto code = m.result ? errc::none : m.result.error().code;
+    if (const auto index = std::exchange(c.read_index, {});
+        code == errc::timed_out && index != log_index{} && index <= view.commit)
+      return out.tell(question(m.id, c, index, {}));
+    if (!m.result && code != errc::rejected) {
+      c.reads_here = code == errc::timed_out; // then the next attempt counts a miss
+      return calls.lose_attempt(m.id, code);
+    }
+    detour_ = {};
+    ++calls.counters().reads_local;
+    calls.close(m.id, std::move(m.result).map([&](bytes body) {
+      return reply{.body = std::move(body), .index = m.applied};
+    }));
   }
 
-  void note_served() { detour_ = {}; }
+  void leave_blocked_replica(call_tracker& calls, const core_view& view, instant now, outbox& out) {
+    if (now >= look_at_.value_or(instant::max())) {
+      look_at_.reset();
+      for (const auto id : calls.select(
+               [](const call& c) { return c.reads_here && c.phase == call_phase::asking; }))
+        if (is_blocked(*calls.find(id), view, now))
+          calls.lose_attempt(id, errc::timed_out);
+        else
+          note_asked(*calls.find(id), now);
+    }
+    if (look_at_)
+      out.wake(*look_at_);
+  }
 
   /// Takes a query that has waited in vain. After several in a row, queries go straight to the
   /// leader for a time that doubles.
@@ -125,6 +159,39 @@ private:
   static constexpr interval gather_time = std::chrono::milliseconds{2};
   static constexpr interval detour_max = std::chrono::seconds{1};
 
+  [[nodiscard]] static ask_replica question(ticket id, const call& c, log_index index,
+                                            instant until) {
+    return {id, std::get<query>(c.body).body, index, until, !c.origin, {}, c.deadline};
+  }
+
+  /// Replaces the attempts of queries with one request for an index.
+  [[nodiscard]] request merge(const std::vector<request>& attempts, instant now) {
+    request made{attempts.front().id, query{.body = bytes{wire::read_index_tag}}};
+    auto& queries = open_[made.id];
+    for (const auto& one : attempts) {
+      queries.push_back(one.id);
+      made.time_left = std::max(made.time_left, one.time_left);
+    }
+    newest_ = made.id;
+    asked_at_ = now;
+    return made;
+  }
+
+  /// Records that a query waits at the replica.
+  void note_asked(const call& c, instant now) {
+    const auto wait = std::min(replica_timeout, (c.deadline - c.sent_at) / 2);
+    look_at_ = std::min(look_at_.value_or(instant::max()), now + std::max(wait, gather_time));
+  }
+
+  /// Returns true if a query should leave the replica for the leader. A replica that is only busy
+  /// keeps its queries, because they would otherwise run twice.
+  [[nodiscard]] bool is_blocked(const call& c, const core_view& view, instant now) const {
+    return now - std::max(c.sent_at, replied_at_) >= std::min(
+               view.replica_pauses ? replica_timeout : stall_timeout, (c.deadline - c.sent_at) / 2);
+  }
+
+  member_id self_;
+  log_index awaited_ = {}; ///< of the newest `entries_awaited`
   std::map<ticket, std::vector<ticket>> open_;
   ticket newest_ = {};
   instant asked_at_ = {}; ///< of `newest_`
