@@ -24,17 +24,14 @@ using namespace std::chrono_literals;
 
 using news = structures::topics<>;
 
-struct held_calls final : fetch_driver {
-  struct call {
-    fetch_events what;
-    consistency how;
-    log_index at_least;
+struct held_calls final : call_driver {
+  struct held : query {
     taker then;
   };
-  void fetch(const fetch_events& what, consistency how, log_index at_least, taker then) override {
-    open.push_back({what, how, at_least, std::move(then)});
+  void call(request_body what, interval, taker then) override {
+    open.push_back({std::get<query>(std::move(what)), std::move(then)});
   }
-  std::vector<call> open;
+  std::vector<held> open;
 };
 
 struct subscriber {
@@ -46,14 +43,17 @@ struct subscriber {
 
 struct scene {
   subscriber& subscribe(const std::string& topic, std::optional<topic_cursor> after = {},
-                        interval progress = {}) {
+                        interval progress = {}, std::vector<std::string> further = {}) {
     auto& one = all.emplace_back(subscriber{{all.size() + 1}});
-    reader.add(one.id, {{topic, after}, progress, [&one](const event_batch& got) {
+    reader.add(one.id, {{topic, after},
+                        progress,
+                        [&one](const event_batch& got) {
                           one.batches.push_back(got);
                           one.events.insert(one.events.end(), got.events->begin(),
                                             got.events->end());
                           return !one.is_slow;
-                        }});
+                        },
+                        std::move(further)});
     return one;
   }
 
@@ -72,20 +72,21 @@ struct scene {
     }
   }
 
-  void answer(const held_calls::call& one) {
-    const auto got = machine.query(one.what, at);
+  void answer(const held_calls::held& one) {
+    const auto body = answer_query(machine, one.body, at).value();
+    const auto got = decode_reply<fetch_events>(body).value();
     ++queries;
-    leader_queries += one.how == consistency::linearizable ? 1 : 0;
+    leader_queries += one.consistency == consistency::linearizable ? 1 : 0;
     for (const auto& page : got.pages)
       events_read += page.events.size();
-    one.then(got, at.index, now);
+    one.then(reply{body, at.index}, now);
   }
 
   void fail_for(int seconds, errc code) {
     for (; seconds > 0; --seconds) {
       now += 1s;
       for (const auto& one : std::exchange(calls.open, {}))
-        one.then(fail(code), {}, now);
+        one.then(fail(code), now);
       wake = reader.step(now);
     }
   }
@@ -203,9 +204,74 @@ TEST_CASE_FIXTURE(scene, "a subscriber learns once of each interruption, and con
     run();
     CHECK(one.events.size() == round);
   }
-  fail_for(1, errc::rejected);
+  fail_for(3, errc::rejected); // at the copy, and after a pause at the leader
   CHECK(one.batches.back().ended.code == errc::rejected);
   CHECK(calls.open.empty());
+}
+
+TEST_CASE_FIXTURE(
+    scene, "a new cluster with a shorter log ends the old subscribers, and serves new ones") {
+  publish("a", 50);
+  const auto& old = subscribe("a");
+  run();
+  machine = {};
+  at = {{1}, {}, {8}};
+  const auto& fresh = subscribe("a");
+  fail_for(1, errc::timed_out);
+  run();
+  fail_for(1, errc::timed_out);
+  run();
+  publish("a");
+  run();
+  CHECK(old.batches.back().ended.code == errc::history_lost);
+  CHECK(old.events.empty());
+  CHECK(fresh.events.size() == 1);
+}
+
+TEST_CASE_FIXTURE(scene, "the cursor of a subscription that never began replays no event") {
+  publish("a", 5);
+  const auto& early = subscribe("a");
+  fail_for(2, errc::stopped);
+  CHECK(early.batches.at(0).ended.code == errc::stopped);
+  const auto& moved = subscribe("a", early.batches.at(0).next);
+  run();
+  publish("a");
+  run();
+  CHECK(moved.events.size() == 1);
+}
+
+TEST_CASE_FIXTURE(scene,
+                  "a quiet topic reports a loss if unseen events are dropped between two polls") {
+  const auto& one = subscribe("a");
+  run();
+  publish("other");
+  machine.expire({});
+  run();
+  CHECK(one.batches.back().ended.code == errc::history_lost);
+}
+
+TEST_CASE_FIXTURE(scene,
+                  "a subscriber of several topics gets their events in the order of the log") {
+  const auto& live = subscribe("a", {}, {}, {"quiet", "b"});
+  run();
+  for (int i = 0; i < 40; ++i) {
+    publish("a", 4, std::string(1'000, 'x'));
+    publish("b");
+  }
+  run();
+  run(1s);
+  run(1s);
+  const auto& late = subscribe("a", topic_cursor{}, {}, {"quiet", "b"});
+  run();
+  for (const auto* one : {&live, &late}) {
+    std::size_t count = 0;
+    for (const auto& batch : one->batches)
+      for (std::size_t i = 0; i < batch.events->size(); ++i, ++count) {
+        REQUIRE((*batch.events)[i]->number.value == count + 2);
+        REQUIRE(batch.places.at(i) == (count % 5 == 4 ? 2 : 0));
+      }
+    CHECK(count == 200);
+  }
 }
 
 TEST_CASE_FIXTURE(scene, "an invalid name and a subscriber beyond the limit are refused") {

@@ -10,14 +10,18 @@
 #include <understudy/named.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/counters.hpp>
+#include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>
 
 #include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
+#include "support/free_port.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <future>
@@ -189,6 +193,13 @@ std::vector<way> all_ways() {
           {"a named actor", wait_for_bell, ring_bell}};
 }
 
+std::future<errc> begin_wait(const way& by, const wait_terms& how) {
+  const auto result = std::make_shared<std::promise<errc>>();
+  auto future = result->get_future();
+  by.wait(how, [result](errc code) { result->set_value(code); });
+  return future;
+}
+
 /// The waiters call the second of three voters. The first one leads.
 struct scene : small_cluster<site> {
   explicit scene(way chosen) : by{std::move(chosen)} {
@@ -200,11 +211,8 @@ struct scene : small_cluster<site> {
                                       const std::stop_token& stop = {}) {
     const auto before = by.line ? by.line(own()) : 0;
     std::vector<std::future<errc>> all;
-    while (all.size() < count) {
-      const auto result = std::make_shared<std::promise<errc>>();
-      all.push_back(result->get_future());
-      by.wait({system, own(), limit, stop}, [result](errc code) { result->set_value(code); });
-    }
+    while (all.size() < count)
+      all.push_back(begin_wait(by, {system, own(), limit, stop}));
     REQUIRE(got(names.query<bell>("a", bell::has_rung{}))); // follows the reads of the waiters
     REQUIRE(test_support::eventually([&] {
       return !by.line || by.line(own()) == before + count
@@ -271,6 +279,71 @@ TEST_CASE("in each way to wait, a caller that has gone takes nothing from the ne
     in.release(1);
     CHECK(got(std::move(next[0])) == errc::none);
   });
+}
+
+TEST_CASE("each way to wait begins at a newcomer that is still loading") {
+  for_each_way([](scene& in) {
+    const auto late = spawn_node<site>(in.system, {.name = "d", .seeds = {in.first}}).value();
+    in.started.push_back(late);
+    auto open = begin_wait(in.by, {in.system, late, 1h, {}});
+    REQUIRE(test_support::eventually([&] { return !in.by.line || in.by.line(in.own()) == 1; }));
+    in.release(1);
+    CHECK(got(std::move(open)) == errc::none);
+  });
+}
+
+/// A client, and the only node at its address.
+struct one_address {
+  ~one_address() {
+    client.stop();
+    only.stop();
+  }
+
+  node<site> found(std::size_t entries) {
+    auto made = spawn_node<site>(
+                    system, {.name = "a", .found = true, .network = over_tcp({.listen = address})})
+                    .value();
+    REQUIRE(got(made.member<doors>().submit(locks<>::acquire{"door", {1}, 1h})));
+    got(made.member<marks>().submit_all(std::vector(entries, counters<>::add{"other"})));
+    return made;
+  }
+
+  networked_config prepared;
+  caf::actor_system system{prepared};
+  std::string address = "127.0.0.1:" + std::to_string(test_support::free_port());
+  node<site> only = found(500);
+  cluster_client<site> client = connect_client<site>(system, {.seeds = {address}}).value();
+};
+
+// The rows run together, because each takes a second to notice the cluster.
+TEST_CASE_FIXTURE(one_address, "each way to wait works in a new cluster at the same address") {
+  const named_client names{system, client.member<bells>()}; // keeps its position in the old log
+  const auto seen = std::make_shared<std::atomic<errc>>(errc::busy);
+  topic_client{client.member<news>()}.subscribe({}, {"old"}, [seen](const topic_batch<>& batch) {
+    if (batch.interrupted.code == errc::none)
+      *seen = batch.ended.code;
+  });
+  auto old_wait = begin_wait({"", wait_for_bell, {}}, {system, client, 1h, {}});
+  ring_bell({system, client, {}, {}}, 1);
+  REQUIRE(got(std::move(old_wait)) == errc::none);
+  REQUIRE(test_support::eventually([&] { return *seen == errc::none; }));
+
+  only.stop();
+  only.ended().wait();
+  only = found(1);
+  REQUIRE(test_support::eventually(
+      [&] { return got(client.member<marks>().submit(counters<>::add{"other"})).has_value(); }));
+  CHECK(test_support::eventually([&] { return *seen == errc::history_lost; }));
+  const auto ways = all_ways();
+  std::vector<std::future<errc>> open;
+  for (const auto& one : ways) {
+    open.push_back(begin_wait(one, {system, client, 1h, {}}));
+    REQUIRE(test_support::eventually([&] { return !one.line || one.line(only) == 1; }));
+  }
+  for (std::size_t i = 0; i < ways.size(); ++i) {
+    ways[i].release({system, only, {}, {}}, 1);
+    CHECK_MESSAGE(got(std::move(open[i])) == errc::none, std::string{ways[i].name});
+  }
 }
 
 TEST_CASE("each way to wait serves 1,000 waiters") {

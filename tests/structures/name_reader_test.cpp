@@ -296,6 +296,18 @@ TEST_CASE("a caller sees a change that the table of changes lacks") {
   CHECK(restored.ended() == "0");
 }
 
+TEST_CASE_FIXTURE(desk, "a caller sees the state of a new cluster with a shorter log") {
+  const auto empty = std::pair{machine, now};
+  write("a", "one");
+  read("a", 3);
+  settle();
+  machine = empty.first;
+  now = empty.second;
+  end_round(reply{{}, now.index});
+  settle();
+  CHECK(ended() == "0");
+}
+
 TEST_CASE_FIXTURE(desk, "a wait outlasts passing failures, and ends with its node") {
   read("a", 0);
   read("b", 0);
@@ -305,7 +317,7 @@ TEST_CASE_FIXTURE(desk, "a wait outlasts passing failures, and ends with its nod
     next_call().then(fail(code), time);
   settle();
   CHECK(ended() == "3");
-  for (int i = 0; i < 3; ++i) // the poll, the probe and the read
+  for (int i = 0; i < 2; ++i) // the poll and the read
     next_call().then(fail(errc::stopped, "it leaves"), time);
   CHECK(ended() == "stopped: it leaves");
 }

@@ -9,11 +9,14 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <list>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <variant>
 #include <vector>
 
 namespace topics_runs_test {
@@ -21,8 +24,9 @@ namespace topics_runs_test {
 using namespace structure_support;
 using namespace understudy::structures;
 using namespace std::chrono_literals;
+using understudy::detail::call_driver;
 using understudy::detail::event_batch;
-using understudy::detail::fetch_driver;
+using understudy::detail::log_follower;
 using understudy::detail::topic_origin;
 
 using news = topics<>;
@@ -169,29 +173,42 @@ public:
 
 private:
   /// It changes its node after a failure, as a client does.
-  struct process final : fetch_driver {
+  struct process final : call_driver {
     explicit process(topics_run& of) : in{of} {}
 
-    void fetch(const news::fetch_events& what, consistency how, log_index at_least,
-               taker then) override {
+    void call(request_body what, interval, taker then) override {
+      auto& body = std::get<query>(what).body;
+      body = encode_query<modeled<news, topics_model>>(
+          wire::decode<news::fetch_events>(wire::split_request(body.view()).value().body).value());
       if (std::ranges::count(in.run().nodes(), at) == 0)
         at = in.any_caller();
-      in.run().call(at, request_for(encode_query<modeled<news, topics_model>>(what), how, at_least),
-                    [this, then](const expected<reply>& got) {
-                      in.run().schedule(in.random().between(interval{0}, 5ms),
-                                        [this, then, got] { take(got, then); });
-                    });
+      in.run().call(at, std::move(what), [this, then](const expected<reply>& got) {
+        in.run().schedule(in.random().between(interval{0}, 5ms),
+                          [this, then, got] { take(got, then); });
+      });
     }
 
     void take(const expected<reply>& got, const taker& then) {
       at = got ? at : member_id{};
-      then(got ? decode_reply<news::fetch_events>(got->body) : fail(errc::no_leader),
-           got ? got->index : log_index{}, in.run().now());
+      then(got ? got : fail(errc::no_leader), in.run().now());
       step();
+    }
+
+    /// A second follower shows what the reader's follower keeps to itself.
+    void follow_log(instant now) {
+      if (in.is_over_ || !log.is_free(now))
+        return;
+      log.pause_until(now + 200ms);
+      log.poll<news::fetch_events>(
+          any_fetch, [this, before = log.index()](const auto& got, log_index index, instant) {
+            in.require(!got || index > before, "I27", "a poll repeats a position");
+            return true;
+          });
     }
 
     void step() {
       const auto now = in.run().now();
+      follow_log(now);
       if (const auto wake = reader.step(now);
           wake != instant::max() && (wake < alarm || alarm <= now)) {
         alarm = wake;
@@ -203,10 +220,15 @@ private:
     member_id at = {};
     instant alarm = {};
     understudy::detail::topic_reader reader{*this};
+    bytes any_fetch = encode_query<news>(news::fetch_events{});
+    log_follower log{*this, {.probe = any_fetch, .on_new_cluster = [this] {
+                               in.require(in.was_restored_, "I27",
+                                          "a follower mistakes its cluster for a new one");
+                             }}};
   };
 
   struct subscriber {
-    std::string topic;
+    std::vector<std::string> names; ///< of its topics
     std::optional<topic_cursor> cursor = {};
     process* at = nullptr;
     ticket id = {};
@@ -222,7 +244,10 @@ private:
     if (subscribers_.size() < 9) {
       if (processes_.size() < 3)
         processes_.emplace_back(*this);
-      subscribe(subscribers_.emplace_back(subscriber{some_topic()}));
+      auto& added = subscribers_.emplace_back(subscriber{{some_topic()}});
+      if (subscribers_.size() % 3 == 0)
+        added.names = {"b", "a", "c"};
+      subscribe(added);
     }
     const auto at = any_caller();
     auto& one = any_of(subscribers_);
@@ -255,10 +280,11 @@ private:
       return;
     one.at = &any_of(processes_);
     one.id = {++ids_};
-    one.at->reader.add(one.id, {{one.topic, one.cursor,
+    one.at->reader.add(one.id, {{one.names[0], one.cursor,
                                  random().chance(0.5) ? topic_origin::now : topic_origin::oldest},
                                 random().chance(0.5) ? 300ms : 0ms,
-                                [this, &one](const event_batch& got) { return take(one, got); }});
+                                [this, &one](const event_batch& got) { return take(one, got); },
+                                {one.names.begin() + 1, one.names.end()}});
     one.at->step();
   }
 
@@ -278,19 +304,25 @@ private:
     return true;
   }
 
+  /// Returns true if the subscriber's topics have no event after its cursor, and up to `last`.
+  bool has_all(const subscriber& one, event_number last) {
+    return std::ranges::all_of(one.names, [&](const std::string& name) {
+      return published_[name].upper_bound(one.cursor->number) == published_[name].upper_bound(last);
+    });
+  }
+
   /// A restore can have lost any earlier event. So a gap counts only among the later events.
   void check_batch(subscriber& one, const event_batch& got) {
-    const auto& all = published_[one.topic];
     const auto pass_to = [&](event_number number) {
       if (one.cursor) {
         require(one.cursor->cluster == got.next.cluster, "I27", "a subscriber misses a restore");
         require(number >= one.cursor->number, "I27", "a subscriber has a repetition");
-        require(all.upper_bound(one.cursor->number) == all.upper_bound(number), "I27",
-                "a subscriber has a gap");
+        require(has_all(one, number), "I27", "a subscriber has a gap");
       }
       one.cursor = {number, got.next.cluster};
     };
-    for (const auto& event : *got.events) {
+    for (std::size_t i = 0; const auto& event : *got.events) {
+      const auto& all = published_[one.names.at(got.places.empty() ? 0 : got.places[i++])];
       pass_to(event->number.previous());
       ++one.cursor->number;
       ++seen_.events;
@@ -314,8 +346,7 @@ private:
   /// Ends the subscriptions once all have caught up, so that the run can come to rest.
   void await_end() {
     is_over_ = is_stopped() && std::ranges::all_of(subscribers_, [this](const subscriber& one) {
-                 const auto& all = published_[one.topic];
-                 return one.cursor && all.upper_bound(one.cursor->number) == all.end();
+                 return one.cursor && has_all(one, {UINT64_MAX});
                });
     if (!is_over_)
       return run().schedule(1s, [this] { await_end(); });

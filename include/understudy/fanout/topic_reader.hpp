@@ -50,16 +50,13 @@ public:
   /// `id` must be new, and the topics must differ.
   void add(ticket id, subscription_terms terms) {
     UNDERSTUDY_ASSERT(!all_.contains(id), "each subscriber has its own id");
+    UNDERSTUDY_ASSERT(terms.further_topics.size() < subscription_terms::topics_max,
+                      "a subscriber has few topics");
     if (terms.start.after == cursor_of_now)
       terms.start = {terms.start.topic};
     auto& one = all_.emplace(id, subscriber{id, std::move(terms)}).first->second;
     queued_.push_back(id);
     join(one, one.terms.start.topic);
-    if (const auto count = one.terms.further_topics.size() + 1;
-        count > subscription_terms::topics_max)
-      return end(id, {errc::rejected, "the subscription has " + std::to_string(count)
-                                          + " topics, but may have "
-                                          + std::to_string(subscription_terms::topics_max)});
     for (const auto& name : one.terms.further_topics)
       join(one, name);
     if (all_.size() > subscribers_max)

@@ -111,10 +111,10 @@ private:
     UNDERSTUDY_ASSERT(!is_polling_, "a follower has one poll at a time");
     UNDERSTUDY_ASSERT(after.value_or(index_) <= index_, "a poll skips no entry");
     is_polling_ = true;
-    const auto needed = has_more_ ? index_ : after.value_or(index_).next();
+    needed_ = has_more_ ? index_ : after.value_or(index_).next();
     driver_.call(
         asks_leader_ ? query{std::move(encoded)}
-                     : query{std::move(encoded), consistency::session, needed, terms_.quiet_max},
+                     : query{std::move(encoded), consistency::session, needed_, terms_.quiet_max},
         terms_.deadline,
         [this, round = round_, then = std::move(then)](const expected<reply>& got, instant now) {
           if (round != round_)
@@ -175,7 +175,7 @@ private:
   }
 
   void on_probe(const expected<reply>& got, instant now) {
-    if (got && got->index <= index_)
+    if (got && got->index < needed_)
       doubt_.reset();
     else if (got)
       raise_doubt({errc::stale, "this node applies no entries"}, now);
@@ -194,6 +194,7 @@ private:
   call_driver& driver_;
   terms terms_;
   log_index index_;
+  log_index needed_; ///< by the newest poll
   call_pause pause_;
   std::optional<doubt> doubt_;
   std::uint64_t round_ = 0; ///< changes with each success, each end and each new cluster
