@@ -42,6 +42,15 @@ TEST_CASE("a repeated vote leaves the configuration as it is") {
   CHECK(with_layout_vote(both, {1}, bad) == both);
 }
 
+TEST_CASE("members that only declare their commands leave the record as it is") {
+  auto now = two;
+  now.layout = good;
+  for (const auto who : {member_id{1}, member_id{2}})
+    now = with_layout_vote(now, who, {2, 0, bad.types}).value();
+  CHECK(now.layout == good);
+  CHECK(now.layout_votes.size() == 2);
+}
+
 TEST_CASE("a layout needs the versions in use") {
   CHECK_FALSE(with_layout_vote(two, {1}, {1, 3, bytes{"late"}}));
   auto older = two;

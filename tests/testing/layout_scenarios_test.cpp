@@ -19,6 +19,94 @@ namespace layout_scenarios_test {
 using namespace understudy;
 using namespace std::chrono_literals;
 
+namespace {
+
+struct without_sell : builds::first {
+  using commands = understudy::commands<builds::buy>;
+};
+struct further_grade : builds::first {
+  struct item {
+    enum class grade : std::uint8_t { plain, gold, platinum };
+    int count = 0;
+    int price = 0;
+    grade level = {};
+  };
+};
+
+/// Three durable nodes, which begin with the build `Old`.
+template <class Old> class update : public testing::simulation<builds::shop<builds::first>> {
+public:
+  explicit update(std::uint64_t seed) : simulation{{.durable = 1}, seed} {
+    use_other_build<builds::shop<Old>>();
+    all = {found("a")};
+    all.push_back(enter("b"));
+    all.push_back(enter("c"));
+    run_for(3s);
+  }
+
+  template <class Build> void restart_with(member_id node) {
+    use_other_build<builds::shop<Build>>();
+    crash(node);
+    restart(node);
+    run_for(3s);
+  }
+
+  /// Sends `sell` to a leader that has it.
+  errc sell() {
+    give_order(all[0], transfer_leadership{all[0]});
+    REQUIRE(run_until([&] { return leader() == all[0]; }, 60s));
+    const auto id = submit(all[0], builds::sell{});
+    REQUIRE(run_until([&] { return answer(id).has_value(); }, 60s));
+    const auto got = encoded_result(id);
+    return got ? errc::none : got.error().code;
+  }
+
+  template <class Build> [[nodiscard]] bool has_recorded() {
+    return cluster().look(leader()).committed.content->layout
+           == wire::detail::types_of(*builds::port<Build>()).record_in(1);
+  }
+
+  std::vector<member_id> all;
+};
+
+} // namespace
+
+TEST_CASE("a command without its since enters the log only while all members have it") {
+  for (std::uint64_t seed = 0; seed < 4; ++seed) {
+    CAPTURE(seed);
+    update<without_sell> run{seed};
+    for (const auto node : run.all) {
+      run.restart_with<builds::first>(node);
+      if (node != run.all.back())
+        CHECK(run.sell() == errc::version_not_in_use);
+    }
+    CHECK(run.has_recorded<builds::first>());
+    run.restart_with<without_sell>(run.all[1]);
+    CHECK(run.sell() == errc::version_not_in_use);
+    run.restart_with<builds::first>(run.all[1]);
+    CHECK(run.sell() == errc::none);
+  }
+}
+
+TEST_CASE("an appended enumerator is recorded once all have it, and stays after a rollback") {
+  update<builds::first> run{1};
+  for (const auto node : run.all) {
+    CHECK(run.has_recorded<builds::first>());
+    run.restart_with<further_grade>(node);
+  }
+  for (const auto node : run.all)
+    run.restart_with<builds::first>(node);
+  CHECK(run.has_recorded<further_grade>());
+}
+
+TEST_CASE("members that differ only in their queries agree on a record") {
+  update<without_sell> run{1};
+  run.restart_with<builds::new_query>(run.all[0]);
+  run.restart_with<builds::first>(run.all[1]);
+  run.restart_with<builds::first>(run.all[2]);
+  CHECK(run.has_recorded<builds::first>());
+}
+
 TEST_CASE("nodes that found a cluster together record a layout only once all of them agree") {
   const std::vector<std::string> names{"a", "b", "c"};
   for (std::uint64_t seed = 0; seed < 6; ++seed) {
@@ -39,7 +127,7 @@ TEST_CASE("nodes that found a cluster together record a layout only once all of 
     run.run_for(2s);
     run.leave(bad);
     run.run_for(10s);
-    CHECK(recorded() == wire::detail::types_of(*builds::port<builds::first>()).layout_in(1));
+    CHECK(recorded() == wire::detail::types_of(*builds::port<builds::first>()).record_in(1));
   }
 }
 

@@ -3,11 +3,14 @@
 #include <understudy/wire/layout.hpp>
 
 #include <doctest/doctest.h>
+#include <nlohmann/json.hpp>
 
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -27,7 +30,7 @@ template <class T> wire::detail::build_types build() {
 /// Returns true if a build with `Now` is refused for `reason`, by the data of version 2.
 template <class Before, class Now>
 bool is_refused(const std::string& reason = "", std::uint32_t known = 2) {
-  const auto found = build<Now>().check(build<Before>().layout_in(2), known);
+  const auto found = build<Now>().check(build<Before>().record_in(2), known);
   return !found && found.error().detail.find(reason) != std::string::npos;
 }
 
@@ -81,7 +84,89 @@ private:
   std::vector<Item> items_;
 };
 
+template <bool Swaps, int ClassVersion = 0> struct versioned {
+  int count = 0;
+  int price = 0;
+  std::optional<int> note;
+  template <class Archive> void serialize(Archive& archive, std::uint32_t) {
+    Swaps ? archive(price, count, note) : archive(count, price, note);
+  }
+};
+
+struct of_tenant {
+  std::int64_t tenant = 0;
+  int region = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(tenant, region); }
+};
+struct refund : of_tenant {
+  int cents = 0; // lies in the padding of its base
+};
+struct audit : of_tenant {};
+
+template <class Self> struct storing {
+  template <class Archive> void serialize(Archive& archive) {
+    archive(static_cast<Self&>(*this).cents);
+  }
+};
+struct fee : storing<fee> {
+  int cents = 0;
+};
+
+template <class Field> struct holder {
+  int id = 0;
+  Field extra;
+  template <class Archive> void serialize(Archive& archive) { archive(id); }
+};
+struct amount {
+  explicit amount(int) {}
+};
+struct with_array {
+  int id = 0;
+  amount range[2]{amount{1}, amount{2}};
+  template <class Archive> void serialize(Archive& archive) { archive(id); }
+};
+
+using second_version = versioned<true, 2>;
+
 } // namespace
+} // namespace layout_test
+
+CEREAL_CLASS_VERSION(layout_test::second_version, 2)
+
+namespace layout_test {
+
+TEST_CASE("a serialize with a class version is checked, until that version rises") {
+  CHECK(is_refused<std::vector<versioned<false>>, std::vector<versioned<true>>>("has moved"));
+  CHECK_FALSE(is_refused<versioned<false>, second_version>());
+  CHECK(build<second_version>().extends(build<versioned<false>>().record_in(1)));
+}
+
+TEST_CASE("a record of release 0.7.0 gives no warning, and gets renewed") {
+  const auto own = build<std::tuple<versioned<false>, std::vector<versioned<false>>>>();
+  CHECK(own.check(own.layout_in(1)) == "");
+  CHECK(own.extends(own.layout_in(1)));
+  CHECK(own.check(own.record_in(1)) == "");
+  CHECK_FALSE(own.extends(own.record_in(1)));
+}
+
+TEST_CASE("an inherited serialize gives a warning only if it loses fields") {
+  CHECK(build<refund>().omitted_fields().at(0).find("refund: it inherits") != std::string::npos);
+  CHECK(build<audit>().omitted_fields().empty());
+  CHECK(build<fee>().omitted_fields().empty());
+}
+
+TEST_CASE("a struct with a serialize may have JSON values, and arrays without a default") {
+  using nlohmann::json;
+  CHECK(build<holder<std::optional<json>>>().omitted_fields().size() == 1);
+  CHECK(build<holder<std::tuple<json>>>().omitted_fields().size() == 1);
+  CHECK(build<holder<std::variant<int, json>>>().omitted_fields().size() == 1);
+  CHECK(wire::encode(with_array{}).size() == sizeof(int));
+}
+
+TEST_CASE("a refusal prints the missing mark, and does not advise to accept the types") {
+  CHECK(is_refused<older, unmarked>("added_fields<N, &unmarked::tax>"));
+  CHECK_FALSE(is_refused<older, unmarked>("accept"));
+}
 
 TEST_CASE("alternatives that differ only in their scope cannot change places") {
   using both = std::variant<deposit::request, withdraw::request>;

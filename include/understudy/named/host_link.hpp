@@ -95,9 +95,7 @@ struct field_resets {
   [[nodiscard]] static field_resets of(const mail::host_terms& terms, std::uint32_t cluster) {
     if (!terms.has_one_version)
       return {};
-    return {terms.version, terms.common_from == 0
-                               ? 0
-                               : std::clamp(cluster, terms.common_from - 1, terms.version - 1)};
+    return {terms.version, terms.common_from == 0 ? 0 : std::max(cluster, terms.common_from - 1)};
   }
 };
 

@@ -247,11 +247,19 @@ private:
     return all.newest_field();
   }
 
+  /// It reads the stored fields in place, so the others keep their values. That fails for a type
+  /// whose `load` appends.
   void reset_later_fields() override {
-    if (has_later_fields(value, version))
-      if (K older{};
-          note_reset(wire::detail::copy_as_of(version, value, older), list_type<K>, version))
-        value = std::move(older);
+    if (!has_later_fields(value, version))
+      return;
+    K older{};
+    if (!note_reset(wire::detail::copy_as_of(version, value, older), list_type<K>, version))
+      return;
+    const wire::field_versions all{.order = wire::item_order::sorted};
+    const auto wanted = wire::encode_in(all, older);
+    if (!wire::decode_in(all.used, wanted.view(), "state", value)
+        || wire::encode_in(all, value) != wanted)
+      value = std::move(older);
   }
 
   [[nodiscard]] mail::payload save() const override { return mail::encode_state(value); }

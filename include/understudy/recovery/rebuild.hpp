@@ -28,8 +28,6 @@ namespace understudy {
                 path + ": has no data, because its node had not entered a cluster");
   if (auto good = check_service(data, into.machine().kind().service); !good)
     return good;
-  if (auto good = wire::detail::types_of(into.first_machine(), accept_types).check_marks(); !good)
-    return good;
   const auto checks = std::make_shared<detail::state_checks>(std::move(kinds));
   const member founder{
       .id = {1}, .protocol_version = protocol_newest, .machine_version = into.knows()};

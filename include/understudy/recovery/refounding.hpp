@@ -110,6 +110,16 @@ namespace detail {
   return hooks.open_store();
 }
 
+/// Fails unless the build of `founder` can continue the cluster `old`.
+[[nodiscard]] inline expected<void> check_founder(const configuration& old, const member& founder,
+                                                  const machine_port& blank, bool accept_types) {
+  const auto types = wire::detail::types_of(blank, accept_types);
+  return knows_enough(old, founder.id, blank.kind().version)
+      .and_then([&] { return knows_protocol(old, founder); })
+      .and_then([&] { return types.check_marks(); })
+      .and_then([&] { return types.check(old.layout).map([](const auto&) {}); });
+}
+
 /// Returns a snapshot of a replica that has drafts.
 [[nodiscard]] inline expected<snapshot> written_down(replica& state, placed_configuration members) {
   outbox out;
@@ -145,11 +155,7 @@ refound(const remains& from, member founder, cluster_id cluster,
   if (!old)
     return fail(errc::invalid_option,
                 "the survivor's data does not name a cluster; choose another survivor");
-  if (auto good = detail::knows_enough(*old, founder.id, machine->kind().version); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
-  if (auto good = detail::knows_protocol(*old, founder); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
-  if (auto good = wire::detail::types_of(*machine, hooks.accept_types).check(old->layout); !good)
+  if (auto good = detail::check_founder(*old, founder, *machine, hooks.accept_types); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (begin_of_history({}, now) == begin_of_history({}, {}))
     return fail(errc::invalid_option,

@@ -30,7 +30,8 @@ struct build_types {
   bool overrides = false; ///< an operator accepts all differences
   bool is_kind = false;
 
-  /// Returns the layout for a record. Its digest leaves out the queries.
+  /// Returns the layout for a record. Only a state machine has its queries there, and
+  /// the digest leaves them out.
   [[nodiscard]] recorded_layout record_in(std::uint32_t version) const;
 
   /// Returns the first `lists_max` lists of types, as release 0.7.0 records them. The first list of

@@ -116,10 +116,10 @@ UNDERSTUDY_SEAM recorded_layout build_types::record_in(std::uint32_t version) co
   trace_types(*this, version, traced);
   auto& whole = traced.result();
   whole.type = record_form;
-  const auto types = encode_layout(whole);
   if (is_kind)
     drop_queries(whole);
-  else
+  const auto types = encode_layout(whole);
+  if (!is_kind)
     std::ranges::for_each(whole.parts, drop_queries);
   const auto digest = digest_of(encode_layout(whole).view(), version);
   if (!is_kind || whole.parts.empty())

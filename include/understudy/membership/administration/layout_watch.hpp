@@ -71,7 +71,7 @@ private:
       return {own.version, digest_of(own.types.view(), own.version), own.types};
     if (in.protocol_version < command_counts_since)
       return in.layout;
-    if (types.extends(in.layout))
+    if (own.digest != in.layout.digest && types.extends(in.layout))
       return own;
     own.digest = 0;
     return wire::detail::commands_in(own) == recorded_commands(in) ? in.layout : own;

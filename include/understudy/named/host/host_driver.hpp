@@ -110,6 +110,7 @@ struct host_terms {
   std::vector<detail::kind_types> types = {};
   bool has_one_version = false;  ///< `version` is that of the service
   std::uint32_t common_from = 0; ///< as in `machine_kind`
+  bool awaits_switch = false;    ///< at its start, its node used an older version of the service
 };
 
 } // namespace understudy::structures::mail

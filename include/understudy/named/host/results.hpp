@@ -114,7 +114,7 @@ private:
       UNDERSTUDY_ASSERT(sent.names[i]->in == finishing, "only its reply moves a name of a batch");
       if constexpr (requires { got.refusals; }) {
         if (const auto& reason = got.refusals.at(i)) {
-          fail_command(sent.names[i], *reason, lacks_version(*reason), now);
+          fail_command(sent.names[i], {errc::rejected, *reason}, now);
           continue;
         }
       }
@@ -128,7 +128,7 @@ private:
     if (is_refused && !sent.submits)
       return in_.calls.lose(); // a restore has returned to version 1
     if (is_refused && sent.names.size() == 1)
-      return fail_command(sent.names[0], why.detail, why.code == errc::version_not_in_use, now);
+      return fail_command(sent.names[0], why, now);
     const bool splits = is_refused || why.code == errc::overloaded;
     for (const auto one : sent.names) {
       auto& own = one->attempt;
@@ -140,10 +140,10 @@ private:
     }
   }
 
-  void fail_command(name_place one, const std::string& reason, bool is_early, instant now) {
-    if (is_early)
-      return life_.defer(one, command_refusal(reason), now);
-    const bytes text{command_refusal(reason)};
+  void fail_command(name_place one, const failure& why, instant now) {
+    if (lacks_version(why))
+      return life_.defer(one, command_refusal(why.detail), now);
+    const bytes text{command_refusal(why.detail)};
     life_.conclude(one, {{one->attempt.result.of, mail::ending::crashed, text}}, now);
   }
 

@@ -17,12 +17,17 @@
 
 namespace understudy::structures::detail {
 
-/// Returns true if a combined machine has refused a carried command until a switch. Its reply has
-/// only the text of that refusal.
-[[nodiscard]] inline bool lacks_version(std::string_view refusal) {
-  return refusal.starts_with("it needs a newer version of the state machine")
-         || (refusal.starts_with("the request for member ")
-             && refusal.find("but its receiver uses version") != std::string_view::npos);
+/// Returns true if a submitted command is refused only until a switch. A refusal in the log has
+/// only its text. No switch helps a build that lacks a row of its version table.
+[[nodiscard]] inline bool lacks_version(const failure& why) {
+  const std::string_view text = why.detail;
+  const auto has = [&](std::string_view part) { return text.find(part) != std::string_view::npos; };
+  if (why.code == errc::version_not_in_use)
+    return !has(": add raises_");
+  return text.starts_with("it needs a newer version of the state machine")
+         || text.starts_with("a message needs version ")
+         || text.starts_with("a host knows only version ")
+         || (text.starts_with("the request for member ") && has("but its receiver uses version"));
 }
 
 /// Returns the reason why an attempt can succeed only later in an update, or an empty text.
@@ -72,7 +77,7 @@ public:
       reset_.clear();
       in_.remarks.clear();
     }
-    if (in_.terms.common_from == 0 || in_.version >= in_.terms.version || in_.known.value == 0)
+    if (!in_.terms.awaits_switch || in_.version >= in_.terms.version || in_.known.value == 0)
       return instant::max();
     if (now >= looks_at_)
       look(now);
@@ -85,9 +90,8 @@ private:
 
   /// `mailboxes` refuses the version while a client runs an older host.
   void look(instant now) {
-    const auto used = in_.driver.cluster_version();
-    looks_at_ = used == 0 ? instant::max() : now + look_pause;
-    if (used < in_.terms.version || !calls_.is_free(now))
+    looks_at_ = now + look_pause;
+    if (in_.driver.cluster_version() < in_.terms.version || !calls_.is_free(now))
       return;
     looks_at_ = now + raise_pause;
     calls_.submit(mail::raise_version{in_.terms.version}, raise_pause, [](const auto&, instant) {});

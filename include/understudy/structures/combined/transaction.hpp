@@ -54,7 +54,7 @@ public:
 
   transaction(const transaction&) = delete;
   transaction& operator=(const transaction&) = delete;
-  ~transaction() = default;
+  ~transaction() { detail::fields_of_transaction = outer_fields_; }
 
   /// Returns the position, time and session of the command.
   [[nodiscard]] const applied_at& at() const { return at_; }
@@ -99,7 +99,11 @@ private:
   using tags = typename M::combined_tags;
 
   transaction(M& machine, const applied_at& at, std::uint32_t version)
-      : machine_{machine}, at_{at}, version_{version} {}
+      : machine_{machine}, at_{at}, version_{version} {
+    if constexpr (detail::has_service_version<M>)
+      if (version < version_of<M>)
+        detail::fields_of_transaction = std::max(version, detail::common_from<M> - 1);
+  }
 
   template <class Tag> void require(detail::needed_versions needs) const {
     using versions = detail::member_versions<M, Tag>;
@@ -179,6 +183,7 @@ private:
   decltype(detail::optional_machines(tags{})) before_; ///< the members that `apply` has changed
   std::vector<wire::member_part> steps_;
   bool is_final_ = false;
+  std::uint32_t outer_fields_ = detail::fields_of_transaction;
 };
 
 } // namespace understudy

@@ -182,8 +182,6 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
   mail::read_layouts::reply found{all_.layouts.recorded(), all_.format >= 4};
   if (!found.can_record || all_.is_new())
     return found;
-  for (auto& [kind, layout] : found.recorded) // a sender may have left a later version
-    layout.version = std::min(layout.version, all_.version);
   detail::kind_census census{all_.version};
   for (auto next = all_.states.begin();
        next != all_.states.end() && census.kinds.size() < detail::layout_table::kinds_max;) {

@@ -120,7 +120,13 @@ template <actor_kind K, class M>
 template <actor_kind K, class M>
 [[nodiscard]] mail::letter letter_to(std::string_view name, const M& what, interval delay = {}) {
   // `apply` can store these bytes, so they are the same in all releases.
-  return detail::encode_letter<K>(name, what, delay, wire::item_order::of_container);
+  constexpr auto order = wire::item_order::of_container;
+  auto made = detail::encode_letter<K>(name, what, delay, order);
+  if constexpr (std::default_initializable<M> && wire::codable<M>)
+    if (const auto used = understudy::detail::fields_of_transaction; made.body.version > used)
+      if (M older{}; wire::detail::copy_as_of(used, what, older))
+        return detail::encode_letter<K>(name, older, delay, order);
+  return made;
 }
 
 } // namespace understudy::structures

@@ -5,6 +5,7 @@
 /// Checks the kinds of a host or a sender against the layouts that `mailboxes` has recorded.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/layout_table.hpp>
 #include <understudy/wire/layout.hpp>
 
@@ -34,10 +35,15 @@ struct kind_types {
   /// Works like `build_types::check`.
   [[nodiscard]] expected<std::string> check(const mail::layouts_by_kind& recorded) const {
     const auto found = recorded.find(name);
-    if (found == recorded.end()
-        || (found->second.version < since && layout_table::is_provisional(found->second)))
+    if (found == recorded.end())
       return {};
-    const auto doubt = types.check(found->second, std::min(known, found->second.version));
+    auto stored = found->second;
+    if (layout_table::is_provisional(stored)) { // an older sender may have left a later version
+      stored.version = std::min(stored.version, kind_census::in(recorded).version);
+      if (stored.version < since)
+        return {};
+    }
+    const auto doubt = types.check(stored, std::min(known, stored.version));
     if (!doubt)
       return fail(doubt.error().code, "kind " + name + ": " + doubt.error().detail);
     return doubt->empty() ? "" : "kind " + name + ": " + *doubt;
