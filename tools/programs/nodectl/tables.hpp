@@ -275,7 +275,7 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
   for (const auto& s : all)
     if (std::ranges::find(listed, text_in(s, "id")) == listed.end())
       rows.push_back(detail::row_of(detail::view_of(s, all), best));
-  const bool has_one_version = number_in(best, "service_version") > 0;
+  const bool has_one_version = detail::number_in(best, "service_version") > 0;
   const auto version = text_in(best, has_one_version ? "service_version" : "version_in_use");
   if (version != text_in(best, "version_in_use")) // the column has the version of `mailboxes`
     for (auto& row : rows)
