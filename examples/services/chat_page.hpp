@@ -24,25 +24,41 @@ const make = (tag, fields) => Object.assign(document.createElement(tag), fields)
 $('title').textContent = new URLSearchParams(location.search).get('room') || 'lobby';
 const room = encodeURIComponent($('title').textContent);
 
-function follow(after) {
-  const source = new EventSource(`/topics/room/${room}?after=${after}`);
+let source, timer, after = 'oldest';
+function reopenIn(milliseconds) {
+  clearTimeout(timer);
+  timer = setTimeout(follow, milliseconds);
+}
+
+// A node sends at least every 5 s, so a long silence means that its host is dead.
+function advance(event) {
+  after = event?.lastEventId || after;
+  reopenIn(20000);
+}
+
+function follow() {
+  source?.close();
+  if (document.hidden) return; // all tabs share six connections to a host
+  source = new EventSource(`/topics/room/${room}?after=${after}`);
+  advance();
   source.onmessage = event => {
     const {who, text} = JSON.parse(event.data).payload;
     $('lines').append(make('li', {textContent: `${who}: ${text}`}));
-    after = event.lastEventId;
+    advance(event);
   };
-  source.addEventListener('progress', event => after = event.lastEventId);
+  source.addEventListener('progress', advance);
   source.addEventListener('failure', event => {
     if (JSON.parse(event.data).error == 'history_lost') location.reload();
   });
   // A browser resumes by itself, except after an error of a proxy.
-  source.onerror = () => source.readyState == source.CLOSED && setTimeout(follow, 1000, after);
+  source.onerror = () => source.readyState == source.CLOSED ? reopenIn(1000) : advance();
 }
 
 async function post(path, fields, headers) {
   for (;; await new Promise(resume => setTimeout(resume, 300)))
     try {
-      const response = await fetch(path, {method: 'POST', body: JSON.stringify(fields), headers});
+      const response = await fetch(path, {method: 'POST', body: JSON.stringify(fields), headers,
+                                          signal: AbortSignal.timeout(15000)});
       if (response.status < 500) return await response.json();
     } catch { /* the node has ended */ }
 }
@@ -64,7 +80,8 @@ async function listRooms() {
   setTimeout(listRooms, 2000);
 }
 
-follow('oldest');
+document.onvisibilitychange = follow;
+follow();
 listRooms();
 </script>
 </html>

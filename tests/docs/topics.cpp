@@ -49,6 +49,13 @@ void add_route(understudy::service<site>& here) {
     stream("acme/" + asked.path.substr(6), asked, reply);
   };
   here.route("GET", "/mine/*", follow, {.checks_callers = true});
+
+  const auto inbox = [stream](const auto& asked, const understudy::web::http_reply& reply) {
+    if (asked.header("Cookie") != "user=ann") // look up the session here
+      return reply({.status = 403, .body = "{}"});
+    stream({"user/ann", "acme/news"}, asked, reply);
+  };
+  here.route("GET", "/inbox", inbox, {.checks_callers = true, .takes_cookies = true});
 }
 
 } // namespace tenants

@@ -628,6 +628,8 @@ id: 18
 TEST_CASE_FIXTURE(fixture, "a watch begins after the last event, at its index, or after the data") {
   ask("GET", "/watch", "", {{"from", "3"}}, {{"Last-Event-ID", "7"}});
   CHECK(store.asked_from.value == 8);
+  ask("GET", "/watch", "", {{"from", "3"}, {"lastEventId", "5"}});
+  CHECK(store.asked_from.value == 6);
   ask("GET", "/watch", "", {{"from", "3"}});
   CHECK(store.asked_from.value == 3);
   ask("GET", "/watch");

@@ -47,7 +47,7 @@ def free_port():
 
 
 class Node:
-    def __init__(self, *flags, http_port=0, **how):
+    def __init__(self, *flags, http_port=0, waits=True, **how):
         self.link = f'127.0.0.1:{free_port()}'
         self.log = tempfile.NamedTemporaryFile('r')
         with open(self.log.name, 'a') as log:
@@ -57,6 +57,10 @@ class Node:
         serving = until(self.logged_ports)
         self.port, self.admin_url = int(serving[1]), f'http://{serving[2]}'
         self.url = f'http://127.0.0.1:{self.port}'
+        if waits:
+            self.await_readiness()
+
+    def await_readiness(self):
         until(lambda: self.call('GET', '/readyz').ok)
 
     def logged_ports(self):

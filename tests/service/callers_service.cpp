@@ -91,6 +91,12 @@ int main(int argc, char** argv) {
       stream("acme/" + asked.path.substr(6), asked, reply);
     };
     here.route("GET", "/mine/*", follow, {.checks_callers = true});
+    const auto inbox = [stream](const auto& asked, const understudy::web::http_reply& reply) {
+      if (asked.header("Cookie") != "user=ann")
+        return reply(understudy::web::failure_response({understudy::errc::overloaded}));
+      stream({"account/ann", "all"}, asked, reply);
+    };
+    here.route("GET", "/inbox", inbox, {.checks_callers = true, .takes_cookies = true});
   };
   understudy::service_options options;
   options.admin.api = understudy::describe<bank, account>();

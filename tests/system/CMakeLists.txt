@@ -105,7 +105,7 @@ endif()
 understudy_test(example.cluster_demo.paused
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
 understudy_test(ui.browser "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
-understudy_test(ui.chat "${tests}/ui/chat" $<TARGET_FILE:chat>)
+understudy_test(ui.chat "${tests}/ui/chat" $<TARGET_FILE:chat> $<TARGET_FILE:callers_service>)
 understudy_test(example.node.readers "${tests}/node_program/readers" ${node})
 understudy_test(example.node.openapi "${tests}/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser ui.chat PROPERTIES RUN_SERIAL ON)

@@ -7,6 +7,7 @@
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -22,11 +23,14 @@ namespace understudy::web {
 
 /// Returns the response to the preflight request of a listed origin. It allows all requested
 /// headers, so that the page can read the error if the port refuses a header.
-[[nodiscard]] inline http_answer preflight_answer(const http_request& asked) {
+///
+/// A browser keeps the result for all methods of a path, but only one route may take cookies.
+[[nodiscard]] inline http_answer preflight_answer(const http_request& asked,
+                                                  bool has_cookies = false) {
   http_answer answer{.status = 204,
                      .type = {},
                      .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, PUT, POST, DELETE"},
-                                 {"Access-Control-Max-Age", "600"},
+                                 {"Access-Control-Max-Age", has_cookies ? "0" : "600"},
                                  {"Vary", "Access-Control-Request-Headers"}}};
   if (auto names = asked.header("Access-Control-Request-Headers"))
     answer.headers.emplace_back("Access-Control-Allow-Headers", std::move(*names));
@@ -38,6 +42,7 @@ class cors_rules {
 public:
   /// Stands for every origin.
   static constexpr std::string_view any = "*";
+  static constexpr const char* credentials = "Access-Control-Allow-Credentials";
 
   cors_rules() = default;
   /// Each origin is `any`, or has the form in which browsers send it.
@@ -46,6 +51,20 @@ public:
   [[nodiscard]] bool allows(const std::string& origin) const {
     return std::ranges::any_of(origins_,
                                [&](const std::string& one) { return one == any || one == origin; });
+  }
+
+  /// Returns true if the origin of a request is listed by its name.
+  [[nodiscard]] bool names_origin_of(const http_request& asked) const {
+    const auto origin = asked.header("Origin");
+    return origin && *origin != any && std::ranges::count(origins_, *origin) > 0;
+  }
+
+  [[nodiscard]] bool allows_cookies(const http_request& asked) const {
+    if (!takes_cookies || !names_origin_of(asked))
+      return false;
+    const auto announced
+        = is_preflight(asked) ? asked.header("Access-Control-Request-Method") : std::nullopt;
+    return takes_cookies({.method = announced.value_or(asked.method), .path = asked.path});
   }
 
   /// Returns the headers to add to a response. A listed origin can read all headers of `answer`.
@@ -60,6 +79,8 @@ public:
       return added;
     if (answer.header("Access-Control-Allow-Origin").empty()) // browsers refuse a second value
       added.emplace_back("Access-Control-Allow-Origin", *origin);
+    if (allows_cookies(asked) && answer.header(credentials).empty())
+      added.emplace_back(credentials, "true");
     std::string names;
     for (const auto& [name, value] : answer.headers)
       names += (names.empty() ? "" : ", ") + name;
@@ -67,6 +88,9 @@ public:
       added.emplace_back("Access-Control-Expose-Headers", std::move(names));
     return added;
   }
+
+  /// Returns true if the route for this method and path takes cookies. May be empty.
+  std::function<bool(const http_request&)> takes_cookies;
 
 private:
   std::vector<std::string> origins_;

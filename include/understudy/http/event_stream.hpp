@@ -42,17 +42,40 @@ namespace understudy::web {
   return "event: failure\ndata: " + event_json(nlohmann::ordered_json::parse(error.body)) + "\n\n";
 }
 
-/// Returns a replacement for a passing error at the start of a stream, if the caller accepts
-/// events. A browser's `EventSource` ends for good at any status but 200.
-[[nodiscard]] inline std::optional<http_answer> as_retry_event(const http_request& asked,
-                                                               const http_answer& answer) {
-  const bool is_passing = answer.status == 503 || answer.status == 504;
-  if (!is_passing || asked.method != "GET"
-      || (asked.path != "/watch" && asked.path != "/ui/events" && asked.path != "/admin/events"
-          && !asked.path.starts_with("/topics/"))
-      || !accepts_events(asked))
-    return std::nullopt;
+namespace detail {
+
+/// Returns the id after which a reader resumes, and the name of its source. Polyfills of
+/// `EventSource` send a parameter in place of the header.
+[[nodiscard]] inline std::optional<name_value> last_event_id(const http_request& asked) {
+  if (auto id = asked.header("Last-Event-ID").value_or(""); !id.empty())
+    return name_value{"Last-Event-ID", std::move(id)};
+  if (auto id = asked.parameter("lastEventId").value_or(""); !id.empty())
+    return name_value{"lastEventId", std::move(id)};
+  return std::nullopt;
+}
+
+/// A failed probe keeps its status with any header.
+[[nodiscard]] inline bool opens_stream(const http_request& asked) {
+  return asked.method == "GET" && asked.path != "/readyz" && asked.path != "/livez"
+         && accepts_events(asked);
+}
+
+/// Replaces a passing error with an event, because an `EventSource` ends for good at any status but
+/// 200. Use it only for the errors of the port and of a stream: other callers trust that status.
+[[nodiscard]] inline http_answer as_retry_event(http_answer answer) {
+  if ((answer.status != 503 && answer.status != 504)
+      || !nlohmann::ordered_json::accept(answer.body))
+    return answer;
   return event_answer("retry: 1000\n" + failure_event(answer));
 }
+
+/// Returns a reply that applies `as_retry_event` if the caller opens a stream.
+[[nodiscard]] inline http_reply with_retry_event(const http_request& asked, http_reply reply) {
+  if (!opens_stream(asked))
+    return reply;
+  return [reply = std::move(reply)](http_answer got) { reply(as_retry_event(std::move(got))); };
+}
+
+} // namespace detail
 
 } // namespace understudy::web

@@ -5,6 +5,7 @@
 /// Combines an HTTP server with the certificate and the tokens of its port.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_server.hpp>
 #include <understudy/http/io_loop.hpp>
 #include <understudy/http/port_guard.hpp>
@@ -12,6 +13,7 @@
 #include <understudy/protocol/endpoint.hpp>
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -43,6 +45,7 @@ public:
              http_server::trouble_listener trouble, http_server::cluster_source cluster) {
     guard_.emplace(secrets, std::move(rules)).is_query = is_query;
     guard_->is_open = is_open;
+    guard_->origins().takes_cookies = takes_cookies;
     api_ = std::move(api);
     if (!server)
       return;
@@ -54,6 +57,8 @@ public:
 
   /// Call it in the thread of the loop, after `start`.
   void answer(const http_request& asked, http_reply reply) {
+    if (detail::opens_stream(asked) && awaits_route && awaits_route(asked))
+      reply = until_route(asked, std::move(reply));
     if (auto own = own_answer(asked, false))
       return reply(std::move(*own));
     api_(asked, [this, &asked, reply = std::move(reply)](http_answer result) {
@@ -63,15 +68,34 @@ public:
 
   port_secrets secrets;
   http_counters counters;
-  decltype(port_guard::is_query) is_query; ///< set it before `start`
-  decltype(port_guard::is_open) is_open;   ///< set it before `start`
-  std::string address;                     ///< with the actual port
-  std::string url;                         ///< for browsers, such as https://a.example:8080
+  std::string address; ///< with the actual port
+  std::string url;     ///< for browsers, such as https://a.example:8080
   std::optional<http_server> server;
 
+  // Set these functions before `start`. Each may be empty.
+  decltype(port_guard::is_query) is_query;
+  decltype(port_guard::is_open) is_open;
+  decltype(cors_rules::takes_cookies) takes_cookies;
+  /// Returns true if a request has no route, but the application may still add one.
+  std::function<bool(const http_request&)> awaits_route;
+
 private:
+  /// Keeps an `EventSource` trying. Its route may take cookies, and the event has no data.
+  [[nodiscard]] http_reply until_route(const http_request& asked, http_reply reply) const {
+    return [is_named = guard_->origins().names_origin_of(asked),
+            reply = std::move(reply)](http_answer got) {
+      got = detail::as_retry_event(std::move(got));
+      if (is_named && got.is_event_stream())
+        got.headers.emplace_back(cors_rules::credentials, "true");
+      reply(std::move(got));
+    };
+  }
+
+  /// An awaited route may need no token, so its callers must try again.
   [[nodiscard]] std::optional<http_answer> own_answer(const http_request& asked, bool is_upload) {
     auto own = guard_->own_answer(asked, is_upload);
+    if (own && !is_preflight(asked) && awaits_route && awaits_route(asked))
+      own = error_answer("not_ready", "the application is not ready", may_be_retry(asked));
     if (own)
       ++counters.answers[static_cast<std::size_t>(own->status / 100)];
     return own;

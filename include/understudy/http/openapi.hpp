@@ -54,7 +54,7 @@ template <class Predicate>
     return schema_of("integer");
   if (is_in({"follow", "force", "values", "keep_ttl", "conditional"}))
     return schema_of("boolean");
-  if (is_in({"dies", "leaves"}))
+  if (is_in({"dies", "leaves", "also"}))
     return schema_of("[string]");
   if (name == "unique_until")
     return schema_of("done|failed|claimed");

@@ -39,6 +39,7 @@ public:
   std::function<bool(const http_request&, bool is_upload)> is_open;
 
   [[nodiscard]] const cors_rules& origins() const { return origins_; }
+  [[nodiscard]] cors_rules& origins() { return origins_; }
 
   /// Returns the refusal of a request, or the response to a preflight request. Returns nothing if
   /// the request may reach the API. An upload needs the token, unless `is_open` admits it.
@@ -91,7 +92,7 @@ private:
   [[nodiscard]] http_answer answer_preflight(const http_request& asked) const {
     const auto origin = asked.header("Origin").value_or("");
     if (origins_.allows(origin))
-      return preflight_answer(asked);
+      return preflight_answer(asked, origins_.allows_cookies(asked));
     return error_answer("forbidden", "the origin '" + origin.substr(0, 80) + "' is not listed in "
                                          + (admin_ ? "--admin" : "--http") + "-allow-origin");
   }

@@ -23,6 +23,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -37,6 +38,11 @@ struct admin_port::parts {
       : options{std::move(from)}, offered{std::move(offers)} {
     probes.is_query = [this](const web::http_request& asked) { return offered.is_query(asked); };
     probes.is_open = std::bind_front(&parts::is_open, this);
+    probes.awaits_route = std::bind_front(&parts::awaits_route, this);
+    probes.takes_cookies = [this](const web::http_request& asked) {
+      const auto* own = served ? served->handler_for(asked) : nullptr;
+      return own && own->options.takes_cookies;
+    };
   }
   parts(const parts&) = delete;
   parts& operator=(const parts&) = delete;
@@ -106,7 +112,7 @@ struct admin_port::parts {
     };
     const auto pass_on = [this, &port](const web::http_request& asked, web::http_reply reply) {
       if (!served)
-        return news->loading.answer(asked, reply);
+        return news->loading.answer(asked, web::detail::with_retry_event(asked, std::move(reply)));
       // A node that is replaced still exists until it has replied.
       served->answer(&port == &admin, asked, [kept = served, reply = std::move(reply)](auto got) {
         reply(std::move(got));
@@ -121,6 +127,13 @@ struct admin_port::parts {
       return own->options.checks_callers;
     return options.routes && !is_upload && asked.path == "/ui"
            && (asked.method == "GET" || asked.method == "HEAD");
+  }
+
+  [[nodiscard]] bool awaits_route(const web::http_request& asked) const {
+    if (options.routes || web::is_probe(asked)
+        || (asked.path != "/" && !offered.path_of(asked).empty()))
+      return false;
+    return !served || (!served->handler_for(asked) && served->may_lack_routes());
   }
 
   [[nodiscard]] cluster_id cluster() const { return served ? served->cluster() : cluster_id{}; }
@@ -230,15 +243,23 @@ UNDERSTUDY_SEAM void admin_port::route(std::string method, std::string path,
 }
 
 UNDERSTUDY_SEAM web::topic_streamer admin_port::topic_streamer(std::uint16_t member) const {
-  return [member, all = parts_.get(), post = parts_->loop.executor()](
-             std::string topic, const web::http_request& asked, web::http_reply reply) {
-    post([member, all, topic = std::move(topic), asked, reply = std::move(reply)] {
+  const auto open = [member, all = parts_.get(), post = parts_->loop.executor()](
+                        web::detail::streamed_topics topics, const web::http_request& asked,
+                        web::http_reply reply) {
+    post([member, all, topics = std::move(topics), asked,
+          reply = web::detail::with_retry_event(asked, std::move(reply))] {
       if (all->served)
-        all->served->data().stream(member, topic, asked, reply);
+        all->served->data().stream(member, topics, asked, reply);
       else
         reply(web::error_answer("stopped", "the node has stopped"));
     });
   };
+  return {
+      [open](std::string topic, const web::http_request& asked, web::http_reply reply) {
+        open({{std::move(topic)}}, asked, std::move(reply));
+      },
+      [open](std::vector<std::string> topics, const web::http_request& asked,
+             web::http_reply reply) { open({std::move(topics), true}, asked, std::move(reply)); }};
 }
 
 UNDERSTUDY_SEAM void admin_port::drop_routes() {

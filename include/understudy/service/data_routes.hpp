@@ -65,14 +65,14 @@ public:
     // clang-format on
   }
 
-  /// Streams a topic for a route of the application.
-  void stream(std::uint16_t member, const std::string& topic, const http_request& asked,
+  /// Streams topics for a route of the application.
+  void stream(std::uint16_t member, const streamed_topics& topics, const http_request& asked,
               const http_reply& reply) const {
     const auto found = std::ranges::find(all_.streams, member, &catalog_entry::member);
     if (found == all_.streams.end())
       return reply(
           error_answer("internal", "the member " + std::to_string(member) + " has no topics"));
-    node_.stream(*found, topic, asked, reply);
+    node_.stream(*found, topics, asked, reply);
   }
 
 private:
@@ -140,10 +140,11 @@ private:
   }
 
   void follow(const http_request& asked, const http_reply& reply) {
-    const auto entry = only_parameters(asked, {"member", "after"}).and_then([&] {
+    const auto entry = only_parameters(asked, {"member", "after", "lastEventId"}).and_then([&] {
       return all_.find_topics(asked.parameter("member").value_or(""));
     });
-    entry ? node_.stream(*entry, rest_of(asked), asked, reply) : reply(error_answer(entry.error()));
+    entry ? node_.stream(*entry, {{rest_of(asked)}}, asked, reply)
+          : reply(error_answer(entry.error()));
   }
 
   void show_history(const http_request& asked, const http_reply& reply) {

@@ -101,10 +101,10 @@ public:
       tell(entry, std::move(address), asked, parameters, std::move(reply));
   }
 
-  /// Replies with the events of a topic. It reads the parameter `after`, and ignores all others.
-  void stream(const catalog_entry& entry, std::string topic, const http_request& asked,
+  /// Replies with the events of topics. It reads only the parameters `after` and `lastEventId`.
+  void stream(const catalog_entry& entry, streamed_topics topics, const http_request& asked,
               http_reply reply) const {
-    topic_stream::open(*node_, post_, entry, std::move(topic), asked, std::move(reply));
+    topic_stream::open(*node_, post_, entry, std::move(topics), asked, std::move(reply));
   }
 
   void send(request_body what, interval limit, reply_taker then) {

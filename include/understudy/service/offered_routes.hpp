@@ -109,11 +109,31 @@ private:
     return nullptr;
   }
 
-  static void stream(json_calls& node, const catalog_entry& entry, const http_request& asked,
-                     http_reply reply) {
-    if (const auto good = only_parameters(asked, {"after"}); !good)
+  /// The topics of one member share their numbers, so one cursor serves them.
+  void stream(json_calls& node, const catalog_entry& entry, const http_request& asked,
+              http_reply reply) const {
+    streamed_topics topics{{asked.path.substr(topics_path.size())}};
+    http_request rest;
+    for (const auto& [name, value] : asked.query) {
+      if (name != "also") {
+        rest.query.emplace_back(name, value);
+        continue;
+      }
+      topics.are_named = true;
+      if (value.empty())
+        continue;
+      const auto* offer = route_for({.path = std::string{topics_path} + value});
+      const auto label = "the topic '" + value.substr(0, 80) + "' ";
+      if (!offer)
+        return reply(error_answer("no_such_route", label + "is not offered"));
+      if (offer->serve->member != entry.member)
+        return reply(
+            error_answer("invalid_option", label + "is in another member: open a second stream"));
+      topics.names.push_back(value);
+    }
+    if (const auto good = only_parameters(rest, {"after", "also", "lastEventId"}); !good)
       return reply(error_answer(good.error()));
-    node.stream(entry, asked.path.substr(topics_path.size()), asked, std::move(reply));
+    node.stream(entry, std::move(topics), asked, std::move(reply));
   }
 
   [[nodiscard]] static route stream_route_of(const catalog_entry& entry) {
@@ -123,7 +143,7 @@ private:
             .prefix = is_prefix,
             .rest = is_prefix ? "NAME" : "",
             .serve = &entry,
-            .parameters = "`after`",
+            .parameters = "`after`, `also`",
             .help = "streams the events of the topic",
             .shape = {.gives = "events", .headers = {"Last-Event-ID"}}};
   }

@@ -10,6 +10,7 @@
 #include <understudy/admin/process_metrics.hpp>
 #include <understudy/admin/status_json.hpp>
 #include <understudy/api/node_guests.hpp>
+#include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_routes.hpp>
 #include <understudy/http/http_server.hpp>
 #include <understudy/observe/metric_check.hpp>
@@ -26,6 +27,7 @@
 
 #include <atomic>
 #include <functional>
+#include <future>
 #include <memory>
 #include <set>
 #include <utility>
@@ -64,7 +66,7 @@ public:
   /// This object must exist until it has called `reply`.
   void answer(bool is_admin, const http_request& asked, http_reply reply) {
     if (is_admin)
-      return answer_built_in(true, asked, std::move(reply));
+      return answer_built_in(true, asked, detail::with_retry_event(asked, std::move(reply)));
     const auto* handler = handler_for(asked);
     const auto route = handler ? std::string_view{handler->path} : offered_.path_of(asked);
     if (!route.empty())
@@ -83,6 +85,17 @@ public:
   [[nodiscard]] const detail::handler_table::row* handler_for(const http_request& asked) const {
     const auto* found = is_probe(asked) ? nullptr : handlers.find(asked);
     return found && (asked.path == "/" || offered_.path_of(asked).empty()) ? found : nullptr;
+  }
+
+  /// Returns true while the application starts, and after the end of the node.
+  [[nodiscard]] bool may_lack_routes() const {
+    if (node.body().over.wait_for(interval{0}) == std::future_status::ready)
+      return true;
+    if (draining_) // the port then no longer calls `is_ready`
+      return handlers.empty();
+    bool is_ready = false;
+    static_cast<void>(thrown_by([&] { is_ready = !options_.is_ready || options_.is_ready(); }));
+    return !is_ready;
   }
 
   /// Keeps the status current for the surveys of other members, which pass no port.
@@ -122,7 +135,8 @@ private:
       note_readiness();
     if ((is_admin || own_) && (asked.path == "/ui" || asked.path.starts_with("/ui/"))
         && (asked.method == "GET" || asked.method == "HEAD"))
-      show(is_admin ? admin_page_ : open_page_, asked.path.substr(3), std::move(reply));
+      show(is_admin ? admin_page_ : open_page_, asked.path.substr(3),
+           detail::with_retry_event(asked, std::move(reply)));
     else if (!is_admin && own_)
       own_->answer(asked, std::move(reply));
     else if (is_admin ? is_state : is_probe(asked))
@@ -160,6 +174,8 @@ private:
     if (const auto now = node.status();
         !now.application_problem.empty()) // it may add the route yet
       return error_answer("not_ready", now.application_problem, is_retry);
+    if (may_lack_routes())
+      return error_answer("not_ready", "the node is stopping", is_retry);
     return error_answer("no_such_route",
                         !offered_.empty()
                             ? "the service does not offer this path; GET / lists the offers"

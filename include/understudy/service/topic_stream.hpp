@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Sends the events of one topic to an HTTP caller, as server-sent events.
+/// Sends the events of topics to an HTTP caller, as server-sent events.
 
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/fanout/feed/topic_feed.hpp>
@@ -14,14 +14,21 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace understudy::web::detail {
+
+struct streamed_topics {
+  std::vector<std::string> names = {};
+  bool are_named = false; ///< each event names its topic
+};
 
 /// Runs in the thread of the loop. Its response owns it.
 class topic_stream {
@@ -31,12 +38,22 @@ public:
 
   /// Replies once the node has confirmed the caller's cursor.
   static void open(const node_body& of, executor loop, const catalog_entry& entry,
-                   std::string topic, const http_request& asked, http_reply reply) {
-    auto start = start_of(std::move(topic), asked);
+                   streamed_topics topics, const http_request& asked, http_reply reply) {
+    auto& names = topics.names;
+    std::ranges::sort(names);
+    names.erase(std::unique(names.begin(), names.end()), names.end());
+    if (names.empty() || names.size() > topics_max)
+      return reply(error_answer("invalid_option", "a stream has 1 to " + std::to_string(topics_max)
+                                                      + " topics, but this one has "
+                                                      + std::to_string(names.size())));
+    auto start = start_of(names.front(), asked);
     if (!start)
       return reply(error_answer(start.error()));
     const auto made
         = std::make_shared<topic_stream>(of, entry.member, accepts_events(asked), std::move(reply));
+    if (topics.are_named)
+      for (const auto& name : names)
+        made->labels_.push_back(in_ascii(bytes_field("topic", name)) + ',');
     auto take = [loop = std::move(loop), type = entry.reply, first_owner = std::shared_ptr{made},
                  weak = std::weak_ptr{made}](event_batch batch) mutable {
       for (const auto& one : *batch.events)
@@ -51,7 +68,8 @@ public:
       });
       return false;
     };
-    made->feed_.begin({std::move(*start), progress_period, std::move(take)});
+    made->feed_.begin(
+        {std::move(*start), progress_period, std::move(take), {names.begin() + 1, names.end()}});
   }
 
 private:
@@ -59,15 +77,14 @@ private:
   using topic_cursor = understudy::detail::topic_cursor;
   using want = understudy::detail::fetch_events::want;
 
+  static constexpr auto topics_max = understudy::detail::subscription_terms::topics_max;
   /// The server notices a lost caller only when it sends.
   static constexpr interval progress_period = std::chrono::seconds{5};
 
   [[nodiscard]] static expected<want> start_of(std::string topic, const http_request& asked) {
     using enum understudy::detail::topic_origin;
-    auto text = asked.header("Last-Event-ID").value_or("");
-    const std::string source = text.empty() ? "after" : "the header Last-Event-ID";
-    if (text.empty())
-      text = value_of(asked, "after").value_or("now");
+    const auto [source, text] = last_event_id(asked).value_or(
+        name_value{"after", value_of(asked, "after").value_or("now")});
     if (text == "now" || text == "oldest")
       return want{std::move(topic), {}, text == "now" ? now : oldest};
     const auto dash = text.find('-');
@@ -84,14 +101,18 @@ private:
     return "id: " + std::to_string(at.cluster.value) + '-' + std::to_string(at.number.value) + '\n';
   }
 
-  /// Returns ASCII, as `event_json` does. Parsing the JSON for that function could change numbers.
   [[nodiscard]] static std::string data_line(const wire::detail::description* type,
                                              const bytes& payload) {
     auto json = type ? json_field("payload", *type, payload.view()).value_or("") : "";
     if (json.empty())
       json = bytes_field("payload_bytes", to_base64(payload.text()));
+    return "data: {" + in_ascii(json) + "}\n\n";
+  }
+
+  /// Returns ASCII, as `event_json` does. Parsing the JSON for that function could change numbers.
+  [[nodiscard]] static std::string in_ascii(const std::string& json) {
     const auto is_ascii = [](unsigned char c) { return c < 0x80; };
-    std::string line = "data: {";
+    std::string line;
     for (auto rest = json.begin(); rest != json.end();) {
       const auto other = std::find_if_not(rest, json.end(), is_ascii);
       line.append(rest, other);
@@ -101,7 +122,7 @@ private:
         line.append(quoted, 1, quoted.size() - 2);
       }
     }
-    return line + "}\n\n";
+    return line;
   }
 
   /// An interruption ends the stream too, so that its caller tries another node.
@@ -134,12 +155,17 @@ private:
     if (batch.events->empty())
       return id_line(batch.next) + (is_browser_ ? "event: progress\ndata:\n\n" : "\n");
     std::string text;
-    for (const auto& one : *batch.events)
-      text += one->text;
+    for (std::size_t i = 0; i < batch.events->size(); ++i) {
+      const auto start = text.size();
+      text += (*batch.events)[i]->text;
+      if (!labels_.empty())
+        text.insert(text.find('{', start) + 1, labels_[batch.places.empty() ? 0 : batch.places[i]]);
+    }
     return text;
   }
 
   understudy::detail::topic_feed feed_;
+  std::vector<std::string> labels_; ///< the field `topic` for each topic, if events have it
   bool is_browser_;
   bool has_failed_ = false;
   http_reply reply_; ///< until the first batch

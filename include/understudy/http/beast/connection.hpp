@@ -241,7 +241,7 @@ private:
     // The response to a write is never replaced, because the write is applied.
     if (!account(reader_->size() + answer.body.size()) && request().method == "GET"
         && !is_probe(request()))
-      answer = port_.refusal(http_shortage::memory, false);
+      answer = for_caller(port_.refusal(http_shortage::memory, false));
     if (answer.more)
       return begin_stream(std::move(answer));
     send_whole(std::move(answer), !reader_->wants_close() && list_ == &port_.regular
@@ -249,7 +249,12 @@ private:
   }
 
   /// Sends the last response. The input may continue in the middle of a request.
-  void refuse(http_answer answer) { send_whole(std::move(answer), false); }
+  void refuse(http_answer answer) { send_whole(for_caller(std::move(answer)), false); }
+
+  [[nodiscard]] http_answer for_caller(http_answer refusal) const {
+    return detail::opens_stream(request()) ? detail::as_retry_event(std::move(refusal))
+                                           : std::move(refusal);
+  }
 
   [[nodiscard]] std::string head_for(http_answer& answer, const response_framing& how) const {
     add_common_headers(answer, port_.cluster ? port_.cluster() : cluster_id{});
@@ -257,8 +262,6 @@ private:
   }
 
   void send_whole(http_answer answer, bool keep_alive) {
-    if (auto event = as_retry_event(request(), answer))
-      answer = std::move(*event);
     auto text = head_for(
         answer, {.idle_max = keep_alive ? std::optional{port_.limits.idle_max} : std::nullopt});
     if (request().method != "HEAD")

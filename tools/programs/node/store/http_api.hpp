@@ -50,9 +50,11 @@ public:
 
   /// This object must exist until it has called `reply`.
   void answer(const http_request& asked, http_reply reply) {
+    const auto found = find_route(routes, asked);
+    if (found && (*found)->shape.gives == "events")
+      reply = understudy::web::detail::with_retry_event(asked, std::move(reply));
     const auto counted = counted_reply(state_.counters, std::move(reply));
     try {
-      const auto found = find_route(routes, asked);
       if (!found)
         return counted(found.error());
       http_call call{state_, asked, asked.path.substr((*found)->path.size()), counted};

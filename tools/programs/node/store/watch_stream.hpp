@@ -28,8 +28,9 @@ public:
 
   /// Replies with the stream, or with an error if the node cannot begin at the requested index.
   void answer(const http_request& asked, const http_reply& reply) {
-    const auto from
-        = only_parameters(asked, {"prefix", "from"}).and_then([&] { return first_index(asked); });
+    const auto from = only_parameters(asked, {"prefix", "from", "lastEventId"}).and_then([&] {
+      return first_index(asked);
+    });
     if (!from)
       return reply(error_answer(from.error()));
     const wish what{asked.parameter("prefix").value_or(""), reply, !*from, accepts_events(asked)};
@@ -53,8 +54,8 @@ private:
   /// `from`, so its header wins.
   [[nodiscard]] static understudy::expected<std::optional<std::uint64_t>>
   first_index(const http_request& asked) {
-    if (const auto last = asked.header("Last-Event-ID"); last && !last->empty())
-      return number_of("Last-Event-ID", *last).map([](std::uint64_t i) {
+    if (const auto last = understudy::web::detail::last_event_id(asked))
+      return number_of(last->first, last->second).map([](std::uint64_t i) {
         return std::max(i, i + 1);
       });
     if (const auto from = value_of(asked, "from"))
