@@ -52,7 +52,8 @@ struct seat {
 
   pass handle(buy what, const named<seat>& me) {
     const pass made{now.note, 1};
-    sold.insert({made, {made.seat, what.twice ? 2 : 1}});
+    if (what.twice)
+      sold.insert({made, {made.seat, 2}});
     me.send("other", made);
     me.set_timer("later", made, 1s);
     me.submit<books>(made);
