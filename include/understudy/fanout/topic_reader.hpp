@@ -242,8 +242,17 @@ private:
       batch.events = no_events_;
     batch.topic = one.terms.start.topic;
     one.is_busy = !one.terms.take(std::move(batch));
-    if (!one.is_busy)
+    if (!one.is_busy && !has_all_events(one))
       queued_.push_back(one.id);
+  }
+
+  /// Returns true if only the poll can bring further events.
+  [[nodiscard]] bool has_all_events(const subscriber& one) const {
+    return one.has_begun && std::ranges::all_of(one.sources, [this](const source& from) {
+             const auto& of = from.in->second;
+             return of.is_current
+                    && from.after == topic_cursor{of.tail->through(), known_->cluster};
+           });
   }
 
   // -- tails --------------------------------------------------------------------------------------
