@@ -232,6 +232,9 @@ private:
     std::optional<topic_cursor> cursor = {};
     process* at = nullptr;
     ticket id = {};
+    /// Without a cursor, each of several topics has its own start. That is at its first event, and
+    /// at the latest at this number, which is the newest at the first batch.
+    std::map<std::string, event_number> starts = {};
   };
 
   std::string some_topic() {
@@ -280,6 +283,10 @@ private:
       return;
     one.at = &any_of(processes_);
     one.id = {++ids_};
+    one.starts.clear();
+    if (!one.cursor && one.names.size() > 1)
+      for (const auto& name : one.names)
+        one.starts[name] = {UINT64_MAX};
     one.at->reader.add(one.id, {{one.names[0], one.cursor,
                                  random().chance(0.5) ? topic_origin::now : topic_origin::oldest},
                                 random().chance(0.5) ? 300ms : 0ms,
@@ -289,6 +296,10 @@ private:
   }
 
   bool take(subscriber& one, const event_batch& got) {
+    if (got.interrupted.code == errc::none)
+      for (auto& [name, start] : one.starts)
+        start = std::min(start, published_[name].empty() ? event_number{}
+                                                         : published_[name].rbegin()->first);
     if (got.next.cluster)
       check_batch(one, got);
     const auto pause = random().between(interval{0}, random().chance(0.03) ? 3'000ms : 50ms);
@@ -307,7 +318,9 @@ private:
   /// Returns true if the subscriber's topics have no event after its cursor, and up to `last`.
   bool has_all(const subscriber& one, event_number last) {
     return std::ranges::all_of(one.names, [&](const std::string& name) {
-      return published_[name].upper_bound(one.cursor->number) == published_[name].upper_bound(last);
+      const auto start = one.starts.contains(name) ? one.starts.at(name) : event_number{};
+      const auto next = published_[name].upper_bound(std::max(one.cursor->number, start));
+      return next == published_[name].end() || next->first > last;
     });
   }
 
@@ -322,8 +335,10 @@ private:
       one.cursor = {number, got.next.cluster};
     };
     for (std::size_t i = 0; const auto& event : *got.events) {
-      const auto& all = published_[one.names.at(got.places.empty() ? 0 : got.places[i++])];
+      const auto& name = one.names.at(got.places.empty() ? 0 : got.places[i++]);
+      const auto& all = published_[name];
       pass_to(event->number.previous());
+      one.starts.erase(name);
       ++one.cursor->number;
       ++seen_.events;
       const auto found = all.find(event->number);
