@@ -72,12 +72,15 @@ endif()
 
 # A whole service with its test.
 if(TARGET understudy::compiled_service AND TARGET understudy::httplib)
+  add_library(orders_handlers OBJECT EXCLUDE_FROM_ALL orders/handlers.cpp)
+  understudy_program(orders_handlers understudy_public_code)
   add_executable(orders orders/service.cpp)
   understudy_program(orders understudy_public_code)
-  target_link_libraries(orders PRIVATE understudy::compiled_service understudy::httplib)
+  target_link_libraries(orders PRIVATE
+    orders_handlers understudy::compiled_service understudy::httplib)
   add_executable(orders_test orders/test.cpp)
   understudy_program(orders_test understudy_public_code)
-  target_link_libraries(orders_test PRIVATE understudy::compiled_testing)
+  target_link_libraries(orders_test PRIVATE orders_handlers understudy::compiled_testing)
   if(UNDERSTUDY_SHARE_CODE) # in the test presets, only the system tests run these
     set_target_properties(orders orders_test PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()

@@ -5,7 +5,7 @@
 //   curl 127.0.0.1:8080/call/place --json '{"id": "42", "article": "tea", "count": 2}'
 //   curl 127.0.0.1:8080/actors/order/42/pay --json '{"card": "ann"}' -H 'Idempotency-Key: 1'
 //   nodectl --admin 127.0.0.1:9001 send order 42 get_status --follow
-// With its key, a retry of `pay` never tries a declined card again. shop.hpp has the rules.
+// With its key, a retry of `pay` never tries a declined card again. handlers.cpp has the rules.
 
 #include <understudy/coordination/queue_client.hpp>
 #include <understudy/service.hpp>
@@ -42,7 +42,7 @@ int main(int argc, char** argv) {
   options.admin.api = understudy::describe<shop, order>();
   options.admin.offers = {"place", "stock.get", "order/pay", "order/cancel", "order/get_status"};
   const auto start = [&](understudy::service<shop>& here) {
-    here.host<order>({.lease = 2s}, std::bind_front(post_charge, bank));
+    here.host<order>({.lease = 2s}, order::bank{std::bind_front(post_charge, bank)});
     const structures::queue_client queue{here.system(), here.node().member<mails>()};
     here.keep(std::jthread{send_mails, queue});
   };

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-// The rules of an order service. The state machine `shop` has what all orders share: the stock and
+// The types of an order service. The state machine `shop` has what all orders share: the stock and
 // the outgoing mail. Each order is a named actor, because it has a timer and calls a bank.
+// handlers.cpp has the rules.
 
 #include <understudy/named.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/counters.hpp>
 #include <understudy/structures/queue.hpp>
+
+#include <functional>
+#include <optional>
 
 namespace orders {
 
@@ -24,8 +28,9 @@ enum class phase : std::uint8_t { unknown, reserved, paying, paid, canceled, in_
 
 struct order {
   static constexpr std::string_view kind_name = "order";
-  static constexpr std::uint32_t machine_version = 2;
   using self = structures::named<order>;
+  /// Charges a card. Returns false for a declined card, and nothing without a reply.
+  using bank = std::function<std::optional<bool>(const order&, const std::string& key)>;
 
   struct open {
     std::string article = {};
@@ -55,52 +60,18 @@ struct order {
 
   [[nodiscard]] phase query(get_status) const { return status; }
 
-  void handle(const open& what, const self& me) {
-    goods = what;
-    enter(phase::reserved, me);
-  }
-
-  /// Commits the key before the bank receives it. So a further `pay` never charges twice.
-  phase handle(const pay& what, const self& me) {
-    me.send(me.name(), collect{});
-    if (status != phase::reserved)
-      return status;
-    card = what.card;
-    payment = me.message_id().value;
-    key = me.version() >= 2 ? me.message_key() : ""; // older hosts cannot read the added field
-    return enter(phase::paying, me);
-  }
-
-  /// `charge` returns false for a declined card, and nothing without a reply.
-  void handle(collect, const self& me, auto& charge) {
-    if (status != phase::paying)
-      return;
-    if (const auto is_charged = charge(*this, key.empty() ? std::to_string(payment) : key))
-      enter(*is_charged ? phase::paid : phase::reserved, me);
-    else if (me.age() < 10min)
-      static_cast<void>(me.retry_later(1s));
-    else
-      enter(phase::in_doubt, me); // its stock stays reserved, until a clerk has asked the bank
-  }
-
-  phase handle(cancel, const self& me) {
-    return status == phase::reserved ? enter(phase::canceled, me) : status;
-  }
-
-  /// The timer, the mail and the returned stock commit together with the status.
-  phase enter(phase next, const self& me) {
-    next == phase::reserved ? me.set_timer("unpaid", cancel{}, 15min) : me.cancel_timer("unpaid");
-    if (const std::string id{me.name()}; next == phase::paid)
-      me.submit<mails>(structures::queue<>::push{"mail", "order " + id + " is paid"});
-    if (next == phase::canceled)
-      me.submit<stock>(counters::add{goods.article, goods.count});
-    return status = next;
-  }
+  void handle(const open& what, const self& me);
+  phase handle(const pay& what, const self& me);
+  void handle(collect, const self& me, const bank& charge);
+  phase handle(cancel, const self& me);
+  phase enter(phase next, const self& me);
 };
 
 struct shop : understudy::combined<shop, stock, placed, mails, actors> {
   static constexpr std::string_view service_name = "orders";
-  using versions = understudy::version_table<understudy::raises_member<2, actors, 4>>;
+  /// The two rows continue the released versions of this service. A new service needs neither.
+  using versions = understudy::service_version<5, understudy::raises_member<2, actors, 4>,
+                                               understudy::one_version_from<5>>;
 
   struct place {
     using reply = bool; ///< false: the id was used before, and nothing has changed
@@ -110,17 +81,7 @@ struct shop : understudy::combined<shop, stock, placed, mails, actors> {
   };
   using commands = understudy::commands<place>;
 
-  /// The reservation and the actor's first message commit together.
-  static bool apply(const place& what, transaction& all) {
-    if (what.id.empty() || what.count < 1)
-      understudy::refuse("an order needs an id and a positive count");
-    if (!all.apply<placed>(counters::add{.key = what.id, .most = 1}).done)
-      return false;
-    if (!all.apply<stock>(counters::add{.key = what.article, .by = -what.count, .least = 0}).done)
-      understudy::refuse(what.article + " is out of stock");
-    all.apply<actors>(structures::letter_to<order>(what.id, order::open{what.article, what.count}));
-    return true;
-  }
+  static bool apply(const place& what, transaction& all);
 };
 
 } // namespace orders

@@ -48,7 +48,7 @@ struct scene {
   understudy::testing::actor_bench<shop> bench{{.runs_twice = true}};
 
   scene() {
-    must(bench.host({structures::kind<order>(std::ref(bank))}));
+    must(bench.host({structures::kind<order>(order::bank{std::ref(bank)})}));
     must(bench.submit(understudy::to_member<stock>(counters::add{"tea", 10})));
     must(bench.submit(shop::place{.id = "42", .article = "tea", .count = 2}));
   }

@@ -18,6 +18,7 @@ struct shop {
   struct hold {
     using reply = bool;
     std::string article;
+    understudy::interval length{0}; ///< a constant in `apply` could never change
   };
   struct overdue {
     using reply = bool;
@@ -26,7 +27,7 @@ struct shop {
   using queries = understudy::queries<overdue>;
 
   bool apply(const hold& what, understudy::applied_at at) {
-    return held.emplace(at.stamp + 200ms, what.article).second;
+    return held.emplace(at.stamp + what.length, what.article).second;
   }
 
   std::optional<understudy::log_time> due() const {
@@ -43,7 +44,7 @@ UNDERSTUDY_MESSAGES_OF(shop_messages, shop)
 
 void start(understudy::service<shop>& here) {
   const auto node = here.node();
-  const auto held = node.submit_with_receipt(shop::hold{"lamp"}).get().value();
+  const auto held = node.submit_with_receipt(shop::hold{"lamp", 200ms}).get().value();
   const auto changes = node.watch(held.receipt.index.next()).next().get().value();
   const auto released = std::get<understudy::expired<shop>>(changes.at(0).what).results.at(0);
   std::cout << "the " << released << " is for sale again\n";

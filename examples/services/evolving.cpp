@@ -7,7 +7,6 @@
 #include <understudy/understudy.hpp>
 
 #include <chrono>
-#include <cstdint>
 #include <filesystem>
 #include <iostream>
 #include <map>
@@ -53,7 +52,7 @@ struct restock {
 };
 
 struct inventory {
-  static constexpr std::uint32_t machine_version = 2;
+  using versions = understudy::service_version<2>;
   using commands = understudy::commands<restock>;
 
   item apply(const restock& c) { return stock[c.sku] = {stock[c.sku].count + c.by, c.supplier}; }

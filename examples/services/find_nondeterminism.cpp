@@ -21,6 +21,7 @@ struct bank {
     using reply = std::int64_t;
     std::string account;
     std::int64_t cents = 0;
+    std::int64_t percent = 0; ///< of interest
   };
   struct balance {
     using reply = std::int64_t;
@@ -32,7 +33,7 @@ struct bank {
   std::int64_t apply(const deposit& what) {
     auto& held = accounts[what.account];
     held += what.cents;
-    held += held * 3 / 100 + rounding; // the bug: `rounding` is not replicated
+    held += held * what.percent / 100 + rounding; // the bug: `rounding` is not replicated
     return held;
   }
   std::int64_t query(const balance& of) const {
@@ -60,7 +61,7 @@ int main() {
     run.enter("c");
     run.run_for(1s);
     for (int i = 0; i < 10; ++i) {
-      run.submit(a, bank::deposit{"ann", 100});
+      run.submit(a, bank::deposit{"ann", 100, 3});
       run.run_for(50ms);
     }
     run.check_all();

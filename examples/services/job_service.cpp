@@ -28,12 +28,14 @@ struct jobs : us::as_member<3, job_queue, 2> {};
 struct leases : us::as_member<4, st::locks<>, 2> {};
 
 struct shop : us::combined<shop, sessions, limits, jobs, leases> {
-  static constexpr std::uint32_t machine_version = 2;
-  using versions = us::version_table<us::raises_member<2, jobs, 3>>;
+  /// The two rows continue the released versions of this service. A new service needs neither.
+  using versions = us::service_version<4, us::raises_member<2, jobs, 3>, us::one_version_from<4>>;
 
   struct order {
     using reply = st::job_id; ///< 0: the user has exceeded the rate
     std::string cookie;
+    std::uint32_t permits = 40; ///< each second. A constant in `apply` could never change
+    using added = us::added_fields<4, &order::permits>;
   };
   struct plan_report {
     using reply = st::job_id;
@@ -45,7 +47,7 @@ struct shop : us::combined<shop, sessions, limits, jobs, leases> {
     const auto user = all.query<sessions>(session_map::get{what.cookie});
     if (!user)
       us::refuse("the session has ended");
-    if (!all.apply<limits>(st::limiter<>::take{user->value, {.permits = 40}}).granted)
+    if (!all.apply<limits>(st::limiter<>::take{user->value, {.permits = what.permits}}).granted)
       return {};
     return all.apply_last<jobs>(job_queue::push{"work", "parcel for " + user->value}).id;
   }

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Reads the lines `sign GUEST` and `count GUEST`, and prints each guest's visits:
+// Reads the lines `add GUEST ARTICLE` and `count GUEST`, and prints the replies of the carts:
 //
-//   echo sign ann | guest_client --seed 127.0.0.1:7101
+//   echo add ann tea | guest_client --seed 127.0.0.1:7101
 
 #include <understudy/understudy.hpp>
 
-#include "guest_book.hpp"
+#include "shop.hpp"
 
 #include <iostream>
 #include <string>
-
-UNDERSTUDY_MESSAGES_OF(guest_messages, guest_book)
 
 int complain(const understudy::failure& why) {
   std::cerr << why << '\n';
@@ -24,17 +22,19 @@ int main(int argc, char** argv) {
   if (!options) // `stopped` after --help
     return options.error().code == understudy::errc::stopped ? 0 : complain(options.error());
   caf::actor_system system{config};
-  const auto book = understudy::connect_client<guest_book>(system, *options);
-  if (!book)
-    return complain(book.error());
+  const auto client = understudy::connect_client<shop>(system, *options);
+  if (!client)
+    return complain(client.error());
+  const structures::named_client names{system, client->member<carts>()};
 
-  for (std::string verb, guest; std::cin >> verb >> guest;) {
-    if (verb != "sign" && verb != "count")
-      return complain({understudy::errc::rejected, "'" + verb + "' is neither sign nor count"});
-    const auto visits = verb == "sign" ? book->submit(guest_book::sign{guest}).get()
-                                       : book->query(guest_book::count{guest}).get();
-    if (!visits)
-      return complain(visits.error());
-    std::cout << guest << ' ' << *visits << std::endl;
+  for (std::string verb, guest, article; std::cin >> verb >> guest;) {
+    const auto print = [&](auto reply) { std::cout << guest << ' ' << reply << std::endl; };
+    if (verb != "count" && !(verb == "add" && std::cin >> article))
+      return complain({understudy::errc::rejected, "write `add GUEST ARTICLE` or `count GUEST`"});
+    const auto done = verb == "add"
+                          ? names.request<cart>(guest, cart::add{article}).get().map(print)
+                          : names.query<cart>(guest, cart::count{}).get().map(print);
+    if (!done)
+      return complain(done.error());
   }
 }

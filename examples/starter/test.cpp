@@ -1,34 +1,36 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Runs three nodes in virtual time, and lets their leader crash. Each visit must count once.
+// Tests the carts without a cluster, in virtual time. The test begins in the middle of an update to
+// this build. That makes a difference once `service_version` is above 1.
 
-#include <understudy/testing/simulation.hpp>
+#include <understudy/named/bench.hpp>
 
-#include "guest_book.hpp"
+#include "shop.hpp"
 
-#include <chrono>
-#include <cstdint>
+#include <cstdlib>
 #include <iostream>
 
+void expect(bool holds, const char* rule) {
+  if (holds)
+    return;
+  std::cerr << "failed: " << rule << '\n';
+  std::_Exit(1);
+}
+
+void must(const understudy::expected<void>& done) {
+  expect(done.has_value(), done ? "" : done.error().detail.c_str());
+}
+
 int main() {
-  using namespace std::chrono_literals;
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    understudy::testing::simulation<guest_book> run{{}, seed};
-    const auto leader = run.found("a");
-    const auto follower = run.enter("b");
-    run.enter("c");
-    run.run_for(2s);
-    for (int visit = 0; visit < 20; ++visit) {
-      run.submit(follower, guest_book::sign{"ann"});
-      run.run_for(1ms);
-      if (visit == 10)
-        run.crash(leader);
-    }
-    run.run_for(5s);
-    run.check_all(); // throws if the state machine cannot be replicated
-    if (const auto visits = run.machine(follower).query({"ann"}); visits != 20) {
-      std::cerr << "seed " << seed << ": " << visits << " of 20 visits\n";
-      return 1;
-    }
-  }
+  understudy::testing::actor_bench<shop> bench;
+  must(bench.begin_update());
+  must(bench.host({structures::kind<cart>()}));
+  expect(bench.request<cart>("ann", cart::add{"tea"}) == 1, "a cart works before the switch");
+
+  must(bench.finish_update());
+  expect(bench.request<cart>("ann", cart::add{"tea"}) == 2, "a cart keeps its items");
+
+  must(bench.advance(24h));
+  expect(bench.query<cart>("ann", cart::count{}) == 0U, "an idle cart expires");
+  expect(bench.aside().value().empty(), "no message is set aside");
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code of docs/developing/combining.md and docs/developing/evolving.md. It runs the command of
-// the combined machine.
+// The code of combining.md and evolving.md in docs/developing/, and of the appendix on separate
+// versions. It runs the command of the combined machine.
 
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/structures/combined.hpp>
@@ -10,6 +10,7 @@
 
 #include "lone_node.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <iostream>
 #include <string>
@@ -24,7 +25,9 @@ struct editors : understudy::as_member<3, understudy::structures::locks<>, 2> {}
 
 namespace first {
 
-struct service : understudy::combined<service, logins, settings, editors> {};
+struct service : understudy::combined<service, logins, settings, editors> {
+  using versions = understudy::service_version<1>;
+};
 
 bool log_in(const understudy::node<service>& node, const std::string& token) {
   const understudy::caller<texts> all_logins = node.member<logins>();
@@ -44,6 +47,7 @@ struct edit {
 };
 
 struct service : understudy::combined<service, logins, settings, editors> {
+  using versions = understudy::service_version<1>;
   using commands = understudy::commands<edit>;
 
   static edit::reply apply(const edit& what, transaction& all) {
@@ -56,7 +60,6 @@ struct service : understudy::combined<service, logins, settings, editors> {
 } // namespace guarded
 
 struct inventory {
-  static constexpr std::uint32_t machine_version = 3;
   struct restock {
     using reply = int;
   };
@@ -69,9 +72,7 @@ struct inventory {
 struct stock : understudy::adopted<inventory, 2> {}; // released up to version 2
 
 struct shop : understudy::combined<shop, stock, logins> {
-  static constexpr std::uint32_t machine_version = 4;
-  using versions = understudy::version_table<understudy::adds_member<3, logins>,
-                                             understudy::raises_member<4, stock, 3>>;
+  using versions = understudy::service_version<3, understudy::adds_member<3, logins>>;
 };
 
 understudy::bytes restock() {
@@ -90,6 +91,43 @@ struct hub : understudy::combined<hub, deliveries> {
   static constexpr std::uint32_t machine_version = 2;
   using versions = understudy::version_table<understudy::raises_fields<2, deliveries, 3>>;
 };
+
+namespace adopting {
+
+struct hub : understudy::combined<hub, deliveries> {
+  using versions = understudy::service_version<4, understudy::raises_fields<2, deliveries, 3>,
+                                               understudy::one_version_from<4>>;
+};
+
+} // namespace adopting
+
+namespace evolving {
+
+struct ticket {
+  std::string user;
+  std::string note;                                         // new
+  using added = understudy::added_fields<2, &ticket::note>; // new
+};
+
+struct sold : understudy::as_member<1, understudy::structures::map<int, ticket>, 2> {};
+
+struct shop : understudy::combined<shop, sold> {
+  using versions = understudy::service_version<2>; // was 1
+};
+
+struct account {
+  std::int32_t cents = 0;
+  std::int64_t more_cents = 0;
+  using added = understudy::added_fields<2, &account::more_cents>;
+
+  [[nodiscard]] std::int64_t balance() const { return cents + more_cents; }
+  void set_balance(std::int64_t all) {
+    cents = static_cast<std::int32_t>(std::clamp<std::int64_t>(all, INT32_MIN, INT32_MAX));
+    more_cents = all - cents;
+  }
+};
+
+} // namespace evolving
 
 } // namespace combining
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The code on the pages docs/developing/state-machines.md and docs/developing/caf.md. It is
-// compiled, and not run.
+// The code of state-machines.md, services.md and caf.md in docs/developing/. It is compiled, and
+// not run.
 
 #include <understudy/service.hpp>
 
@@ -64,6 +64,37 @@ int main(int argc, char** argv) {
 }
 
 } // namespace as_service
+
+namespace with_options {
+
+void supplier(caf::event_based_actor*, const understudy::node<inventory>&) {}
+
+int main(int argc, char** argv) {
+  understudy::service_options options;
+  options.admin.api = understudy::describe<inventory>(); // for nodectl and JSON
+  options.admin.offers = {"restock", "in_stock"};        // at the port --http
+  const auto start = [](understudy::service<inventory>& here) {
+    here.spawn(supplier, here.node()); // your own actor, which stops before the node leaves
+  };
+  return understudy::run_service<inventory>(argc, argv, start, options);
+}
+
+} // namespace with_options
+
+struct box_office {
+  struct sell {
+    using reply = int;
+    int count = 0;
+    int most = 0; // the sender's limit, which the log keeps
+  };
+  int apply(const sell& what) {
+    if (what.count > what.most)
+      understudy::refuse("too many tickets");
+    return sold += what.count;
+  }
+
+  int sold = 0;
+};
 
 int main() {
   const auto ours = understudy::security::credentials::load(

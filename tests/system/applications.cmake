@@ -41,6 +41,8 @@ understudy_test(docs.signatures "${tests}/docs/signatures")
 if(TARGET understudy::service)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
   understudy_test(docs.calls "${tests}/docs/calls" "${CMAKE_CXX_COMPILER}" ${caf_flags})
+  understudy_test(docs.readme_compiles
+    "${tests}/docs/readme_compiles" "${CMAKE_CXX_COMPILER}" ${caf_flags})
 endif()
 if(TARGET deadlines)
   foreach(example IN ITEMS caf_service deadlines find_nondeterminism metrics watching)
