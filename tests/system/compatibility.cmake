@@ -103,7 +103,15 @@ if(TARGET orders)
       ${release}_orders_test "${folder}/releases")
   endforeach()
   understudy_test(compatibility.orders_update "${tests}/system/orders_update"
-    $<TARGET_FILE:orders> $<TARGET_FILE:sixth_release_orders_service> $<TARGET_FILE:nodectl>)
+    $<TARGET_FILE:orders> $<TARGET_FILE:nodectl>
+    $<TARGET_FILE:sixth_release_orders_service> $<TARGET_FILE:seventh_release_orders_service>)
+
+  # One program has all builds of a further service, because they share most of their code.
+  add_executable(ticket_shop "${tests}/compatibility/ticket_shop.cpp")
+  understudy_program(ticket_shop understudy_public_code)
+  target_link_libraries(ticket_shop PRIVATE understudy::compiled_service)
+  understudy_test(compatibility.ticket_shop "${tests}/system/ticket_shop"
+    $<TARGET_FILE:ticket_shop> $<TARGET_FILE:nodectl>)
 endif()
 
 # This program only has to compile.
