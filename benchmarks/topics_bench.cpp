@@ -8,10 +8,11 @@
 //   quiet/N        the rate of N outstanding commands beside 10,000 subscribers of quiet topics, to
 //                  their rate alone. `other_topic` takes events of another topic as the commands
 //   latency        the time from `publish` to a subscriber, to the time until its reply
-//   deliveries/N   deliveries a second to 2,000 subscribers, with N outstanding events, to those of
-//                  Redis. Each subscriber of Redis has a socket, whereas ours are callbacks
+//   deliveries/N   deliveries a second to 2,000 callbacks, with N outstanding events
+//   sockets/N      server-sent events a second to 2,000 sockets, to the messages of Redis's PUBLISH
 
 #include <understudy/coordination/topic_client.hpp>
+#include <understudy/service/admin_port.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/counters.hpp>
 #include <understudy/understudy.hpp>
@@ -35,9 +36,11 @@
 #include <functional>
 #include <list>
 #include <new>
+#include <optional>
 #include <stdexcept>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <vector>
 
@@ -62,8 +65,17 @@ struct audience {
   /// Runs in the listener. Each order replaces its subscribers.
   [[noreturn]] void serve(const understudy::node<service>& node) {
     const topic_client client{node.member<news>()};
+    std::optional<understudy::admin_port> port;
     for (std::stop_source stop;;) {
       ::sem_wait(&ordered);
+      if (http_port != 0) {
+        port.emplace(checked(
+            understudy::admin_port::open({.probes = "127.0.0.1:" + std::to_string(http_port),
+                                          .api = understudy::describe<service>(),
+                                          .offers = {"/topics/busy"}})));
+        port->serve(node);
+        ::sem_post(&done);
+      }
       std::exchange(stop, {}).request_stop();
       for (std::size_t i = 0, all = count; i < all; ++i)
         client.subscribe(
@@ -93,6 +105,7 @@ struct audience {
   sem_t done{};
   std::size_t count = 0;
   bool is_quiet = false;
+  std::uint16_t http_port = 0; ///< 0: the listener serves no streams
   std::atomic<std::size_t> awaited = 0;
   clock::time_point done_at;
 };
@@ -241,10 +254,52 @@ void latency(benchmark::State& state, std::size_t count) {
 }
 
 void deliveries(benchmark::State& state, std::size_t count) {
+  const cluster all;
+  all.subscribe(1'000);
+  std::vector<double> rates;
+  for (auto round : state)
+    rates.push_back(rate_of(
+        count * 2'000, [&] { all.deliver(count, [&] { all.submit<news>(count, event()); }); }));
+  state.counters["per_s"] = median(rates);
+}
+
+/// Opens 1,000 streams at each listener.
+[[nodiscard]] std::list<request_socket> open_streams(const cluster& at) {
+  const auto has_begun = [](std::string_view received) {
+    if (received.find("\"error\"") != received.npos)
+      return reply_state::refused;
+    return received.find("\n\n") == received.npos ? reply_state::incomplete : reply_state::good;
+  };
+  std::list<request_socket> all;
+  for (auto& one : at.listeners) {
+    one.http_port = test_support::free_port();
+    ::sem_post(&one.ordered);
+    one.await();
+    for (int i = 0; i < 1'000; ++i)
+      all.emplace_back(one.http_port)
+          .ask("GET /topics/busy HTTP/1.1\r\nHost: a\r\n\r\n", has_begun);
+  }
+  return all;
+}
+
+/// Each event has one closing brace.
+void receive_events(const request_socket& from, std::size_t count) {
+  static std::array<char, 64 << 10> buffer;
+  for (std::size_t seen = 0; seen < count;) {
+    const auto size = ::recv(from.get(), buffer.data(), buffer.size(), 0);
+    if (size <= 0)
+      throw std::runtime_error{"a listener has closed a stream"};
+    const std::string_view text{buffer.data(), static_cast<std::size_t>(size)};
+    for (auto at = text.find('}'); at != text.npos; at = text.find('}', at + 1))
+      ++seen;
+  }
+}
+
+void to_sockets(benchmark::State& state, std::size_t count) {
   raise_descriptor_limit();
   const redis_processes redis;
   const cluster all;
-  all.subscribe(1'000);
+  const auto streams = open_streams(all);
   const auto port = redis.reads({}).port;
   request_socket publisher{port};
   std::list<request_socket> sockets;
@@ -262,8 +317,12 @@ void deliveries(benchmark::State& state, std::size_t count) {
   };
   compare(state, "per_s", [&](bool is_ours) {
     return rate_of(count * sockets.size(), [&] {
-      if (is_ours)
-        return all.deliver(count, [&] { all.submit<news>(count, event()); });
+      if (is_ours) {
+        all.submit<news>(count, event());
+        for (const auto& one : streams)
+          receive_events(one, count);
+        return;
+      }
       publisher.send(requests);
       for (const auto& one : sockets)
         receive(one, messages.size());
@@ -285,5 +344,6 @@ BENCHMARK_CAPTURE(topic, quiet, quiet<false>)->Arg(1)->Arg(512)->Apply(in_rounds
 BENCHMARK_CAPTURE(topic, other_topic, quiet<true>)->Arg(512)->Apply(in_rounds);
 BENCHMARK_CAPTURE(topic, latency, latency)->Arg(1)->Apply(in_rounds);
 BENCHMARK_CAPTURE(topic, deliveries, deliveries)->Arg(1)->Arg(64)->Apply(in_rounds);
+BENCHMARK_CAPTURE(topic, sockets, to_sockets)->Arg(1)->Arg(64)->Apply(in_rounds);
 
 } // namespace topics_bench
