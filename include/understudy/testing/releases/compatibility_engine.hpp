@@ -255,11 +255,13 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   newest.check_switches(snapshots, newest_lines);
   differences += newest.differences() + kinds.differences();
   if (!differences.empty())
-    return fail(errc::version_unsupported,
-                differences + "Undo the change, or raise machine_version and use added_in or since"
-                    + (current.advice && !versions->empty()
-                           ? current.advice(differences, versions->back())
-                           : ""));
+    return fail(
+        errc::version_unsupported,
+        differences + "Undo the change, or raise "
+            + (current.blank->kind().common_from > 0 ? "service_version" : "machine_version")
+            + " and use added_in or since"
+            + (current.advice && !versions->empty() ? current.advice(differences, versions->back())
+                                                    : ""));
   const auto before = newest_lines.size();
   newest.extend(newest_lines);
   kinds.extend(newest_lines);
