@@ -540,8 +540,9 @@ TEST_CASE_FIXTURE(hosting, "new messages and fields wait until all hosts know th
   CHECK(service.obstacle() == "");
   service.set_log([this](std::string_view, std::string_view) { ++specials; });
   const auto rolled_back = spawn_host(system, boxes, {diaries()}).value();
-  CHECK(eventually(
-      [&] { return service.obstacle().ends_with("version 2 is in use") && specials > 0; }));
+  CHECK(eventually([&] {
+    return service.obstacle().find("version 2 is in use") != std::string::npos && specials > 0;
+  }));
   rolled_back.stop().wait();
   CHECK(eventually([&] { return service.obstacle().empty(); }));
 }

@@ -10,10 +10,12 @@
 #include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/state_answerer.hpp>
+#include <understudy/core/state_check.hpp>
 #include <understudy/core/time.hpp>
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -65,6 +67,13 @@ using letter_port_opener = letter_port (*)(std::shared_ptr<const node_body>, std
 
 /// named/named_client.hpp specializes it.
 template <class M, bool HasKinds> inline constexpr letter_port_opener letter_port_for = nullptr;
+
+using outlines_by_kind = std::map<std::string, const kind_outline*>;
+/// Returns the check of kinds against their records in a member with `mailboxes`.
+using kind_checker = state_check (*)(const outlines_by_kind&, std::uint16_t member);
+
+/// named/named_client.hpp specializes it.
+template <class M, bool HasKinds> inline constexpr kind_checker kind_checker_for = nullptr;
 
 /// Runs kinds of named actors in a service. named/short_form.hpp specializes it for `true`.
 template <bool HasKinds, class... Kinds> struct kind_hosting {

@@ -166,6 +166,7 @@ struct service_description {
   std::span<const detail::kind_row> kinds = {};
   detail::letter_port_opener open_letter_port = nullptr; ///< null: the program lacks named.hpp
   json_form shown = json_form::compatible;
+  detail::kind_checker check_of_kinds = nullptr; ///< null: the program lacks named.hpp
 };
 
 /// Describes the commands and queries of `M`, and the states, messages and queries of its kinds of
@@ -174,8 +175,12 @@ template <state_machine M, class... Kinds>
 [[nodiscard]] service_description describe(json_form shown = json_form::compatible) {
   static_assert((requires { Kinds::kind_name; } && ...),
                 "describe takes the state machine, and then only kinds of named actors");
-  return {&typeid(M), detail::member_rows<M, true>, detail::kind_rows<Kinds...>,
-          detail::letter_port_for<M, (sizeof...(Kinds) > 0)>, shown};
+  return {&typeid(M),
+          detail::member_rows<M, true>,
+          detail::kind_rows<Kinds...>,
+          detail::letter_port_for<M, (sizeof...(Kinds) > 0)>,
+          shown,
+          detail::kind_checker_for<M, (sizeof...(Kinds) > 0)>};
 }
 
 namespace detail {

@@ -46,14 +46,14 @@ namespace understudy::structures::detail {
                                           + std::to_string(service) + ">: remove the option");
   to.has_one_version = service > 0;
   to.common_from = machine.common_from;
+  to.check = machine.check;
   for (const auto& one : kinds) {
-    const auto own = std::max(one.version, one.types ? kind_types{{}, *one.types}.known : 1);
-    if (const auto text = std::to_string(own); to.has_one_version && own > service)
+    if (const auto text = std::to_string(one.version); to.has_one_version && one.version > service)
       return fail(errc::invalid_option,
                   "kind " + one.name + " is newer than its service: write `"
                       + (given == 0 ? "service_version<" + text + '>' : ".version = " + text)
                       + '`');
-    to.version = std::max({to.version, own, service});
+    to.version = std::max({to.version, one.version, service});
   }
   return {};
 }

@@ -32,6 +32,11 @@ namespace understudy::detail {
 
 template <class M> inline constexpr letter_port_opener letter_port_for<M, true> = open_letter_port;
 
+[[nodiscard]] UNDERSTUDY_SEAM state_check check_of_outlines(const outlines_by_kind& kinds,
+                                                            std::uint16_t member);
+
+template <class M> inline constexpr kind_checker kind_checker_for<M, true> = check_of_outlines;
+
 } // namespace understudy::detail
 
 namespace understudy::structures {

@@ -14,6 +14,7 @@
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/observe/events.hpp>
+#include <understudy/structures/mailboxes/stored_kinds.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -283,6 +284,14 @@ UNDERSTUDY_SEAM any_actor spawn_name_front(std::shared_ptr<shared_sender> by, st
 } // namespace understudy::structures::detail
 
 namespace understudy::detail {
+
+UNDERSTUDY_SEAM state_check check_of_outlines(const outlines_by_kind& kinds, std::uint16_t member) {
+  std::vector<structures::detail::kind_types> all;
+  all.reserve(kinds.size());
+  for (const auto& [name, outline] : kinds)
+    all.emplace_back(name, *outline);
+  return structures::detail::check_of_kinds(std::move(all), member);
+}
 
 UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of,
                                              std::uint16_t member) {

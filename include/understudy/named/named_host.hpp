@@ -92,7 +92,7 @@ template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
     return serve(static_cast<caf::event_based_actor*>(&self), named<K>{state});
   };
   return {std::string{K::kind_name},
-          version_of<K>,
+          detail::kind_types{{}, understudy::detail::outline_of_kind<K>}.known,
           std::move(options),
           std::make_shared<const detail::serving_actor::starter>(std::move(start)),
           detail::types_in(typename K::messages{}),

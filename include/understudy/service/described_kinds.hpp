@@ -9,27 +9,25 @@
 #include <understudy/replica/state_checks.hpp>
 #include <understudy/service/application.hpp>
 #include <understudy/service/service_options.hpp>
-#include <understudy/structures/mailboxes/stored_kinds.hpp>
 
 #include <future>
 #include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace understudy::detail {
 
 /// With several `mailboxes`, only the hosts know the member of each kind, so the check is empty.
 [[nodiscard]] inline state_check check_of_kinds(const service_options& o) {
-  std::vector<structures::detail::kind_types> kinds;
-  for (const auto& one : o.admin.api.kinds)
-    kinds.emplace_back(std::string{one.name}, *one.types, o.node.accept_types);
-  if (kinds.empty())
+  if (!o.admin.api.check_of_kinds || o.node.accept_types)
     return {};
   const auto all = web::detail::catalog::of(o.admin.api);
   if (!all || all->mailboxes.size() != 1)
     return {};
-  return structures::detail::check_of_kinds(std::move(kinds), all->mailboxes.front().number);
+  outlines_by_kind kinds;
+  for (const auto& one : o.admin.api.kinds)
+    kinds.emplace(one.name, one.types);
+  return o.admin.api.check_of_kinds(kinds, all->mailboxes.front().number);
 }
 
 /// Keeps the service from being ready if its kinds are refused, also without a host.

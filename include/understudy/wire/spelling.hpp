@@ -275,9 +275,9 @@ template <class T, std::size_t... More> consteval bool takes_more(std::index_seq
 /// An array of elements without a default constructor takes all its initializers or none. So the
 /// count of the fields ends before it.
 template <class T>
-concept hides_array = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_empty_v<T>
-                      && !derived_aggregate<T>
-                      && takes_more<T>(std::make_index_sequence<named_fields_max>{});
+concept hides_array
+    = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_empty_v<T> && !derived_aggregate<T>
+      && takes_more<T>(std::make_index_sequence<named_fields_max>{});
 
 /// `names_fields` for any type. A structured binding fails to compile with an anonymous member.
 template <class T>

@@ -111,6 +111,7 @@ struct host_terms {
   bool has_one_version = false;  ///< `version` is that of the service
   std::uint32_t common_from = 0; ///< as in `machine_kind`
   bool awaits_switch = false;    ///< at its start, its node used an older version of the service
+  expected<void> (*check)(const bytes& command) = nullptr; ///< as in `machine_kind`
 };
 
 } // namespace understudy::structures::mail

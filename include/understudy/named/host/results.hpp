@@ -141,7 +141,7 @@ private:
   }
 
   void fail_command(name_place one, const failure& why, instant now) {
-    if (lacks_version(why))
+    if (lacks_version(why, one->attempt.result.command, in_.terms))
       return life_.defer(one, command_refusal(why.detail), now);
     const bytes text{command_refusal(why.detail)};
     life_.conclude(one, {{one->attempt.result.of, mail::ending::crashed, text}}, now);

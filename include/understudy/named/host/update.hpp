@@ -18,12 +18,14 @@
 namespace understudy::structures::detail {
 
 /// Returns true if a submitted command is refused only until a switch. A refusal in the log has
-/// only its text. No switch helps a build that lacks a row of its version table.
-[[nodiscard]] inline bool lacks_version(const failure& why) {
+/// only its text. No switch helps a command that this build itself refuses.
+[[nodiscard]] inline bool lacks_version(const failure& why, const bytes& submitted,
+                                        const mail::host_terms& own) {
   const std::string_view text = why.detail;
   const auto has = [&](std::string_view part) { return text.find(part) != std::string_view::npos; };
   if (why.code == errc::version_not_in_use)
-    return !has(": add raises_");
+    return std::ranges::all_of(understudy::detail::command_group::split(submitted),
+                               [&](const bytes& one) { return own.check && own.check(one); });
   return text.starts_with("it needs a newer version of the state machine")
          || text.starts_with("a message needs version ")
          || text.starts_with("a host knows only version ")
