@@ -22,7 +22,7 @@ understudy_stage(modules
 understudy_stage(processes
   deploy.* monitoring.* namespaces.* processes.*
   example.blocked_service example.callers_service example.cluster_demo* example.job_service
-  example.node.* example.orders.deployment example.worker_service)
+  example.daemon_service example.node.* example.orders.deployment example.worker_service)
 
 # The tests of the released order services read the data that their releases have stored.
 understudy_stage(manual
@@ -43,4 +43,4 @@ understudy_usual_time(150
   docs.commands docs.tutorial example.cluster_demo.paused example.node.quiet_watcher
   example.node.scale install.* processes.identity processes.ways_to_wait testing.seeds
   ui.browser ui.chat compatibility.ticket_shop)
-understudy_usual_time(300 install.consume_fetched model sweep)
+understudy_usual_time(300 install.consume_fetched install.fetched_manual model sweep)

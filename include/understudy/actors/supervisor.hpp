@@ -15,6 +15,7 @@
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/routing.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/observe/event_context.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/wire/polymorphic.hpp>
@@ -25,7 +26,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <sstream>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -186,11 +186,8 @@ private:
   }
 
   template <class What> void complain(const What& what) {
-    if (!hooks_.log)
-      return;
-    std::ostringstream line;
-    line << log_prefix(context_.node_name()) << what;
-    hooks_.log(line.str());
+    if (hooks_.log)
+      hooks_.log(log_prefix(context_.node_name()) + detail::plainly_printed(what));
   }
 
   /// Logs only the 1st, 2nd, 4th, 8th ... unexpected message, so that a faulty sender cannot fill

@@ -7,6 +7,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/status/status.hpp>
@@ -14,7 +15,6 @@
 #include <nlohmann/json.hpp>
 #include <tl/expected.hpp>
 
-#include <cctype>
 #include <string>
 #include <vector>
 
@@ -59,7 +59,8 @@ namespace understudy::web {
 
 /// Replaces each occurrence of `from` that is not part of a longer word, or in parentheses.
 inline void replace_word(std::string& text, const std::string& from, const std::string& to) {
-  const auto joins = [](char c) { return c == '(' || std::isalnum(static_cast<unsigned char>(c)); };
+  const auto joins
+      = [](char c) { return c == '(' || understudy::detail::is_ascii_letter_or_digit(c); };
   for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at)) {
     if ((at > 0 && joins(text[at - 1])) || joins(text[at + from.size()])) {
       ++at;

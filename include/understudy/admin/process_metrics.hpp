@@ -12,6 +12,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <locale>
 #include <sstream>
 #include <vector>
 
@@ -25,6 +26,7 @@ struct process_measures {
 
 [[nodiscard]] inline double resident_bytes() {
   std::istringstream pages{read_text_file("/proc/self/statm").value_or("")};
+  pages.imbue(std::locale::classic());
   double size = 0;
   double resident = 0;
   return pages >> size >> resident ? resident * static_cast<double>(::sysconf(_SC_PAGESIZE)) : 0;

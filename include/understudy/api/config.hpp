@@ -4,6 +4,7 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 
 #if UNDERSTUDY_CAF_1
 #include <caf/io/middleman.hpp>
@@ -17,6 +18,7 @@ namespace detail {
 /// The types of understudy and of `UNDERSTUDY_MESSAGES` are registered before `main`.
 struct caf_prepared {
   caf_prepared() {
+    fill_standard_streams(); // before CAF opens its pipes
 #if UNDERSTUDY_CAF_1
     caf::core::init_global_meta_objects();
     caf::io::middleman::init_global_meta_objects();

@@ -4,8 +4,9 @@
 /// \file
 /// Finds the valid name that a misspelt name probably stands for.
 
+#include <understudy/core/tools/plain_text.hpp>
+
 #include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -17,10 +18,8 @@ namespace understudy {
 /// Returns the number of edits that turn `a` into `b`. An edit inserts, deletes or replaces a
 /// character, or swaps two neighbors. Upper and lower case are equal.
 [[nodiscard]] inline std::size_t edit_distance(std::string_view a, std::string_view b) {
-  const auto equal = [](char x, char y) {
-    return std::tolower(static_cast<unsigned char>(x))
-           == std::tolower(static_cast<unsigned char>(y));
-  };
+  const auto equal
+      = [](char x, char y) { return detail::ascii_lower(x) == detail::ascii_lower(y); };
   std::vector<std::size_t> last(b.size() + 1);
   std::vector<std::size_t> row(b.size() + 1);
   std::vector<std::size_t> next(b.size() + 1);

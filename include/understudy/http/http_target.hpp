@@ -6,10 +6,10 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/hex.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -48,8 +48,8 @@ struct http_target {
 [[nodiscard]] inline std::string escaped(std::string_view plain) {
   std::string text;
   for (const char c : plain) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || std::string_view{"-._~/"}.find(c) != std::string_view::npos)
+    if (understudy::detail::is_ascii_letter_or_digit(c)
+        || std::string_view{"-._~/"}.find(c) != std::string_view::npos)
       text += c;
     else
       text += '%' + understudy::detail::hex_of(c, understudy::detail::upper_hex);

@@ -4,13 +4,13 @@
 /// \file
 /// The options that both the HTTP port and the admin port have, and the URL of a port.
 
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/cors_rules.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
 #include <unistd.h>
 
 #include <array>
-#include <cctype>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,7 +34,7 @@ struct port_options {
 /// slash. Returns none unless the URL has the form `http[s]://HOST[:PORT][/]`.
 [[nodiscard]] inline std::optional<std::string> origin_of(std::string url) {
   for (auto& c : url)
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    c = understudy::detail::ascii_lower(c);
   if (url.ends_with('/'))
     url.pop_back();
   const bool is_tls = url.starts_with("https://");

@@ -8,6 +8,7 @@
 /// fit are dropped and counted.
 
 #include <understudy/core/descriptor.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 
 #include <fcntl.h>
 #include <poll.h>
@@ -49,6 +50,14 @@ public:
   [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
 
 private:
+  /// An actor system that starts beside closed standard streams gives its pipe the numbers 1 and 2.
+  /// It would read a line as pointers.
+  [[nodiscard]] static bool is_pipe_of_caf(const struct stat& pipe) {
+    struct stat output{};
+    return (::fcntl(STDOUT_FILENO, F_GETFL) & O_ACCMODE) == O_RDONLY
+           && ::fstat(STDOUT_FILENO, &output) == 0 && output.st_ino == pipe.st_ino;
+  }
+
   [[nodiscard]] bool put(std::string_view line) const {
     std::string cut;
     if (line.size() > line_bytes_max)
@@ -60,14 +69,15 @@ private:
     struct stat found{};
     if (::fstat(to_, &found) == 0 && S_ISSOCK(found.st_mode))
       return ::send(to_, line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL) == size;
+    if (!S_ISFIFO(found.st_mode))
+      return ::write(to_, line.data(), line.size()) == size;
+    if (is_pipe_of_caf(found))
+      return false;
     // Another process may have filled the pipe since the poll. Reopening the pipe allows a
     // non-blocking write without changing the mode of the shared descriptor.
-    if (S_ISFIFO(found.st_mode)) {
-      const auto path = "/proc/self/fd/" + std::to_string(to_);
-      if (const descriptor own{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)})
-        return ::write(own.get(), line.data(), line.size()) == size;
-    }
-    return ::write(to_, line.data(), line.size()) == size;
+    const auto path = "/proc/self/fd/" + std::to_string(to_);
+    const descriptor own{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)};
+    return detail::write_to_pipe(own ? own.get() : to_, line) == size;
   }
 
   const int to_;

@@ -5,9 +5,9 @@
 /// Converts between the variable of an option and text.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/options/program_option.hpp>
 
-#include <cctype>
 #include <charconv>
 #include <cmath>
 #include <limits>
@@ -57,7 +57,7 @@ template <class T> [[nodiscard]] std::string set_variable(T* to, const texts& va
   } else if constexpr (std::is_same_v<T, bool>) {
     auto word = values[0];
     for (auto& c : word)
-      c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+      c = understudy::detail::ascii_lower(c);
     *to = std::ranges::count(texts{"true", "on", "yes", "enable", "t", "y", "1"}, word) > 0;
     if (!*to && !std::ranges::count(texts{"false", "off", "no", "disable", "f", "n", "0"}, word))
       return "true or false";

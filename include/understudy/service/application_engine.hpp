@@ -7,6 +7,7 @@
 
 #include <understudy/admin/exit_code.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/recovery/rebuild.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/service/process.hpp>
@@ -42,7 +43,7 @@ namespace understudy::detail {
   });
   if (done)
     std::cout << o.verify << " is intact, and rebuilds the state up to entry "
-              << data->last().index.value << '\n';
+              << std::to_string(data->last().index.value) << '\n';
   return done;
 }
 
@@ -120,6 +121,7 @@ start_application(caf::actor_system& system, service_options options, const appl
     return tl::unexpected{good.error()};
   if (!options.verify.empty())
     return fail(errc::stopped, "the backup is verified, and no node was started");
+  fill_standard_streams();
   raise_file_limit();
   const auto made = std::make_shared<process_thread>(std::move(options), what);
   return made->start(system).map([&] { return std::shared_ptr<service_thread>{made}; });
@@ -134,6 +136,7 @@ start_application(caf::actor_system& system, service_options options, const appl
   }
   if (const auto good = complete(options, what); !good)
     return end_with(web::exit_code::bad_options, good.error().detail);
+  fill_standard_streams();
   const auto files = raise_file_limit();
   const auto status = web::service_process{std::move(options), what, true}.run(config);
   ::setrlimit(RLIMIT_NOFILE, &files);

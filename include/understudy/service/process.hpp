@@ -6,6 +6,7 @@
 
 #include <understudy/admin/load_state.hpp>
 #include <understudy/api/node_guests.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/observe/metric_text.hpp>
 #include <understudy/service/admin_port.hpp>
 #include <understudy/service/any_node.hpp>
@@ -24,7 +25,6 @@
 #include <future>
 #include <memory>
 #include <optional>
-#include <sstream>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -242,7 +242,7 @@ private:
       }
       const auto now = node.status();
       if (main_.manager.is_there())
-        main_.manager.tell_status((std::ostringstream{} << now).str());
+        main_.manager.tell_status(understudy::detail::plainly_printed(now));
       if (clock::now() >= advise_at && waits_for_peers(now)) {
         advise_at = clock::time_point::max();
         advise_on_order(now);

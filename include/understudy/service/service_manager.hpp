@@ -9,6 +9,7 @@
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -54,8 +55,10 @@ public:
   /// Sends assignments such as `READY=1`, one a line.
   void tell(std::string_view state) const {
     if (from_)
-      ::sendto(from_.get(), state.data(), state.size(), MSG_NOSIGNAL,
-               reinterpret_cast<const ::sockaddr*>(&to_), size_);
+      understudy::detail::uninterrupted([&] {
+        return ::sendto(from_.get(), state.data(), state.size(), MSG_NOSIGNAL,
+                        reinterpret_cast<const ::sockaddr*>(&to_), size_);
+      });
   }
 
   /// Reports that the process reloads its configuration. Send `READY=1` when it has finished.

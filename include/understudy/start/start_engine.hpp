@@ -17,6 +17,7 @@
 #include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/start.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/forwarding/client.hpp>
 #include <understudy/forwarding/forwarder.hpp>
 #include <understudy/listener/puller.hpp>
@@ -294,6 +295,7 @@ inline void update_incarnation(const node_body& next, std::vector<caf::actor> su
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
 start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
+  detail::fill_standard_streams();
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
   options.monitor.types = wire::detail::types_of(*what.machine, options.accept_types);
   if (auto good = options.monitor.types.check_marks(); !good)

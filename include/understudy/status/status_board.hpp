@@ -14,6 +14,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/listener/counters.hpp>
 #include <understudy/membership/leave_step.hpp>
@@ -37,7 +38,6 @@
 #include <map>
 #include <mutex>
 #include <optional>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -323,9 +323,7 @@ public:
         return now;
       if (!now.stopped && news_after(seen, end))
         continue;
-      std::ostringstream text;
-      text << now;
-      return fail(now.stopped ? errc::stopped : errc::timed_out, text.str());
+      return fail(now.stopped ? errc::stopped : errc::timed_out, detail::plainly_printed(now));
     }
   }
 

@@ -5,6 +5,7 @@
 /// A directory of a real file system.
 
 #include <understudy/core/descriptor.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/storage/directory.hpp>
 
 #include <dirent.h>
@@ -36,6 +37,8 @@
 namespace understudy::storage {
 namespace detail {
 
+using understudy::detail::uninterrupted;
+
 /// Converts an error of the operating system, with a text such as "write to d/synced: No space left
 /// on device".
 [[nodiscard]] inline tl::unexpected<failure> system_failure(std::string_view call,
@@ -49,13 +52,6 @@ namespace detail {
 /// data may already be lost (D4).
 [[nodiscard]] inline tl::unexpected<failure> sync_failure(const std::string& file, int number) {
   return fail(errc::storage_failed, system_failure("sync", file, number).value().detail);
-}
-
-/// Repeats a system call while signals interrupt it.
-template <class Call> [[nodiscard]] auto uninterrupted(Call call) {
-  for (;;)
-    if (const auto result = call(); result >= 0 || errno != EINTR)
-      return result;
 }
 
 /// Returns true if the file is known to need no new space when a block is written again.

@@ -9,6 +9,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/tools/polling_rule.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/transport/loop_jobs.hpp>
 #include <understudy/transport/loop_timers.hpp>
 #include <understudy/transport/single_read_scribe.hpp>
@@ -48,6 +49,7 @@ public:
     std::erase_if(all, [](const auto& one) { return one.second.expired(); });
     auto loop = all[&system].lock();
     if (!loop) {
+      fill_standard_streams();
       all[&system] = loop = std::make_shared<event_loop>(system);
       system.middleman().actor_handle()->attach_functor([loop] {}); // owns the loop
     }

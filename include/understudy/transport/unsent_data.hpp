@@ -9,6 +9,7 @@
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 
 #include <fcntl.h>
 #include <poll.h>
@@ -55,9 +56,11 @@ inline constexpr interval linger_limit = std::chrono::milliseconds{500};
 inline void shut_down_after(interval limit, const std::vector<descriptor>& sockets) {
   const auto end = instant::clock::now() + limit;
   for (const auto& socket : sockets) {
-    const auto left = std::max<interval>(end - instant::clock::now(), interval{0});
     pollfd waits{.fd = socket.get(), .events = POLLRDHUP, .revents = 0};
-    ::poll(&waits, 1, static_cast<int>(left / std::chrono::milliseconds{1}));
+    detail::uninterrupted([&] {
+      const auto left = std::max<interval>(end - instant::clock::now(), interval{0});
+      return ::poll(&waits, 1, static_cast<int>(left / std::chrono::milliseconds{1}));
+    });
     ::shutdown(socket.get(), SHUT_RDWR);
   }
 }

@@ -52,13 +52,22 @@ private:
       if (size_ <= least_bytes)
         throw std::bad_alloc{};
     ::madvise(base_, size_, MADV_NOHUGEPAGE); // a flat state needs only a few pages
-    ::mprotect(base_, guard_bytes, PROT_NONE);
   }
 
   [[nodiscard]] bool reserve() {
-    base_ = ::mmap(nullptr, size_, PROT_READ | PROT_WRITE,
+    base_ = ::mmap(nullptr, size_, PROT_NONE,
                    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK, -1, 0);
-    return base_ != MAP_FAILED;
+    if (base_ == MAP_FAILED)
+      return false;
+    // After `mlockall`, this advice fails, and the kernel would fill each page that is writable.
+    if (::madvise(base_, size_, MADV_DONTNEED) != 0)
+      ::mlock2(base_, size_, MLOCK_ONFAULT);
+    if (::mprotect(static_cast<char*>(base_) + guard_bytes, size_ - guard_bytes,
+                   PROT_READ | PROT_WRITE)
+        == 0)
+      return true;
+    ::munmap(base_, size_);
+    return false;
   }
 
   /// It avoids `swapcontext`, about which AddressSanitizer warns.

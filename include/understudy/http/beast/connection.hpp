@@ -7,6 +7,7 @@
 /// At most one read or one write is open at a time. So a caller that does not read its responses
 /// cannot make the server buffer more of them.
 
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/beast/port_state.hpp>
 #include <understudy/http/beast/request_reader.hpp>
 #include <understudy/http/beast/response_text.hpp>
@@ -22,7 +23,6 @@
 #include <boost/beast/core/flat_buffer.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -124,7 +124,7 @@ private:
   void begin_tls(error_code failed, std::size_t) {
     if (failed)
       return close();
-    if (std::isalpha(*static_cast<const unsigned char*>(input_.prepare(1).data())) != 0)
+    if (understudy::detail::is_ascii_letter(*static_cast<const char*>(input_.prepare(1).data())))
       return refuse(error_answer("undecodable", "this port needs TLS; use https://"));
     stream_.use_tls(*port_.certificate()->native());
     stream_.handshake(asio::ssl::stream_base::server, then(&http_connection::on_handshake));

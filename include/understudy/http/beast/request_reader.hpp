@@ -8,6 +8,7 @@
 /// a request is invalid if two programs could disagree about its end (RFC 9112).
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_limits.hpp>
 #include <understudy/http/http_message.hpp>
@@ -17,7 +18,6 @@
 #include <boost/version.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -77,7 +77,7 @@ private:
       return 0;
     const auto allowed = input.substr(0, limits_.header_bytes_max);
     const auto end = allowed.find("\r\n\r\n", searched_);
-    if (std::isalpha(static_cast<unsigned char>(input[0])) == 0)
+    if (!understudy::detail::is_ascii_letter(input[0]))
       refuse("undecodable", "the request is not valid HTTP");
     else if (end != input.npos)
       return parse_head(input.substr(0, end + 4));
@@ -200,7 +200,7 @@ private:
   /// The parser allows a line feed in a quoted extension, where some proxies end the line.
   void on_chunk_header_impl(std::uint64_t, text extensions, beast::error_code& failed) override {
     if (std::ranges::any_of(view(extensions),
-                            [](unsigned char c) { return c != '\t' && std::iscntrl(c) != 0; }))
+                            [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; }))
       failed = error::bad_chunk_extension;
   }
 

@@ -4,6 +4,7 @@
 /// \file
 /// Writes the head of a response, and the chunks of a stream.
 
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <boost/beast/http/status.hpp>
@@ -12,6 +13,7 @@
 #include <charconv>
 #include <chrono>
 #include <ctime>
+#include <iomanip>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,13 +30,14 @@ struct response_framing {
 /// Returns the current time for the header `Date`.
 [[nodiscard]] inline std::string_view http_date() {
   thread_local std::time_t second = -1;
-  thread_local std::array<char, 32> text{};
+  thread_local std::string text;
   if (const auto now = std::time(nullptr); now != second) {
     second = now;
     std::tm parts{};
-    std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", ::gmtime_r(&now, &parts));
+    text = understudy::detail::plainly_printed(
+        std::put_time(::gmtime_r(&now, &parts), "%a, %d %b %Y %H:%M:%S GMT"));
   }
-  return text.data();
+  return text;
 }
 
 [[nodiscard]] inline std::string head_of(const http_answer& what, const response_framing& how,

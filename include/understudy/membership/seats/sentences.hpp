@@ -9,7 +9,7 @@
 #include <understudy/membership/seats/plan_result.hpp>
 
 #include <algorithm>
-#include <cctype>
+#include <locale>
 #include <string>
 #include <vector>
 
@@ -64,7 +64,7 @@ namespace understudy {
   if (line.what == decision::plan || line.what == decision::leave || line.text.empty())
     return line.summary;
   auto text = line.text + '.';
-  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  text[0] = std::toupper(text[0], std::locale::classic());
   if (line.what == decision::eviction)
     return text + " The leader evicts it.";
   return line.what == decision::drop ? text + " The leader removes it from the roster." : text;

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A service inside a process that does what daemons do. It has its own actor system and signals.
+//
+// POST /child lets a child list its descriptors in the file $LISTING. POST /stop ends the process.
+
+#include <understudy/service.hpp>
+
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <chrono>
+#include <csignal>
+#include <cstdlib>
+#include <filesystem>
+#include <locale>
+#include <string>
+#include <thread>
+
+struct scale {
+  struct weigh {
+    using reply = double;
+    double grams = 0;
+  };
+  using commands = understudy::commands<weigh>;
+
+  double apply(const weigh& what) { return total += what.grams; }
+
+  double total = 0;
+};
+UNDERSTUDY_MESSAGES_OF(scale_messages, scale)
+
+namespace {
+
+void become_daemon() {
+  std::locale::global(std::locale{""}); // also calls setlocale
+  if (::geteuid() == 0)                 // other users may lock too little memory
+    ::mlockall(MCL_CURRENT | MCL_FUTURE);
+  ::umask(0);
+  struct sigaction interrupting{}; // without SA_RESTART
+  interrupting.sa_handler = [](int) {};
+  ::sigaction(SIGUSR1, &interrupting, nullptr);
+  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
+    ::close(stream);
+}
+
+/// Sends signals to all threads, as a profiler does.
+void interrupt_threads(const std::stop_token& stop) {
+  while (!stop.stop_requested()) {
+    for (const auto& thread : std::filesystem::directory_iterator{"/proc/self/task"})
+      ::tgkill(::getpid(), std::stoi(thread.path().filename()), SIGUSR1);
+    std::this_thread::sleep_for(std::chrono::milliseconds{5});
+  }
+}
+
+} // namespace
+
+int main(int argc, char** argv) {
+  become_daemon();
+  understudy::networked_config config;
+  understudy::service_options defaults;
+  defaults.admin.api = understudy::describe<scale>();
+  defaults.admin.offers = {"weigh"};
+  const auto options = understudy::service_options_from(config, argc, argv, defaults);
+  if (!options)
+    return 2;
+  config.share_work();
+  caf::actor_system system{config};
+  const std::jthread profiler{interrupt_threads};
+
+  std::atomic<bool> stops = false;
+  const auto add_routes = [&](understudy::service<scale>& here) {
+    here.route("POST", "/child", [](const auto&, const understudy::web::http_reply& reply) {
+      reply({.body = std::to_string(std::system("ls /proc/self/fd >\"$LISTING\""))});
+    });
+    here.route("POST", "/stop", [&](const auto&, const understudy::web::http_reply& reply) {
+      reply({});
+      stops = true;
+      stops.notify_one();
+    });
+  };
+  const auto service = understudy::start_service<scale>(system, *options, add_routes);
+  if (!service || ::chdir("/") != 0)
+    return 3;
+  stops.wait(false);
+  return service->stop().get();
+}
