@@ -404,7 +404,7 @@ TEST_CASE("a refused connection claims not_applied only if its request repeats n
     busy.add_callers(1);
     wire refused{busy.server.address().port};
     refused.say(head);
-    CHECK(busy.ask("/livez")->status == 200); // displaces the other extra connection
+    const wire newer{busy.server.address().port}; // displaces it, unless its refusal is being sent
     const auto answer = refused.hear();
     REQUIRE(says(answer, "\"overloaded\""));
     return answer.substr(answer.find("\"certainty\""));
