@@ -50,6 +50,11 @@ if(TARGET node)
     understudy_test(docs.first_step "${tests}/install/first_step")
     set_tests_properties(docs.first_step PROPERTIES RUN_SERIAL ON) # it configures this build again
   endif()
+  understudy_test(install.pkg_config "${tests}/install/pkg_config" "${stage}" "${compiler}")
+  set_tests_properties(install.pkg_config PROPERTIES FIXTURES_REQUIRED stage)
+  list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
+  understudy_test(install.fetched_manual "${tests}/install/fetched/compiles_manual"
+    "${CMAKE_CXX_COMPILER}" ${caf_flags})
   understudy_test(install.starter "${tests}/install/starter" $<TARGET_FILE_DIR:node>
     -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${compiler}" "-DCMAKE_PREFIX_PATH=${stage}")
   understudy_test(docs.tutorial "${CMAKE_COMMAND}" -E env "CXX=${compiler}"

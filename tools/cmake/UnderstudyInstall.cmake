@@ -1,5 +1,5 @@
-# Installs the library: headers, static libraries, a CMake package with its find modules, and a
-# pkg-config file. tools/package/ adds the programs and the Debian packages.
+# Installs the library: headers, static libraries, a CMake package with its find modules, and
+# pkg-config files. tools/package/ adds the programs and the Debian packages.
 
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
@@ -49,10 +49,14 @@ if(UNDERSTUDY_CAF)
   endif()
   file(RELATIVE_PATH _pc_to_prefix
     "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")
-  configure_file("${CMAKE_CURRENT_LIST_DIR}/understudy.pc.in" "${PROJECT_BINARY_DIR}/understudy.pc"
-    @ONLY)
-  install(FILES "${PROJECT_BINARY_DIR}/understudy.pc"
-    DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
+  set(_pc_files understudy.pc)
+  if(TARGET understudy_service)
+    list(APPEND _pc_files understudy-service.pc)
+  endif()
+  foreach(_file IN LISTS _pc_files)
+    configure_file("${CMAKE_CURRENT_LIST_DIR}/${_file}.in" "${PROJECT_BINARY_DIR}/${_file}" @ONLY)
+    install(FILES "${PROJECT_BINARY_DIR}/${_file}" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
+  endforeach()
 endif()
 
 if(PROJECT_IS_TOP_LEVEL)

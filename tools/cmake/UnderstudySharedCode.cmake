@@ -12,12 +12,16 @@ function(understudy_share_code library)
     return()
   endif()
   list(TRANSFORM ARGN REPLACE ".+" "<\\0>" OUTPUT_VARIABLE headers)
-  target_precompile_headers(${library} PRIVATE ${headers})
+  # An unused inline constructor of std::filesystem::path calls a function that libstdc++ does not
+  # export. A weak reference lets the archives link with any options, also into a shared library.
+  set(weak "${PROJECT_BINARY_DIR}/shared/unexported.hpp")
+  file(CONFIGURE OUTPUT "${weak}"
+    CONTENT [[asm(".weak _ZNSt10filesystem7__cxx114path5_List4typeENS1_5_TypeE");]])
+  target_precompile_headers(${library} PRIVATE "${weak}" ${headers})
   target_compile_options(${library} PRIVATE -fPIC -fpch-codegen)
   understudy_first_source_options(${library}
     -Xclang -building-pch-with-obj -Xclang -fno-validate-pch)
-  # Unused inline functions of libstdc++ call functions that it does not export.
-  target_link_options(${library} INTERFACE LINKER:--gc-sections)
+  target_link_options(${library} INTERFACE LINKER:--gc-sections) # most of that code is unused
   if(UNDERSTUDY_HAS_MOLD) # GNU ld needs ten seconds for these archives, in each edit of a service
     target_link_options(${library} INTERFACE
       $<$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,12.1>:-fuse-ld=mold>)
