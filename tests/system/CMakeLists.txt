@@ -128,6 +128,8 @@ foreach(script IN ITEMS container systemd)
 endforeach()
 understudy_test(monitoring.scrape "${tests}/monitoring/scrape" ${node} ${nodectl})
 
+understudy_test(docs.erasing "${tests}/system/erasing" $<TARGET_FILE:chat> ${nodectl} ${node})
+
 # The shell commands and the scenario scripts of the manual.
 understudy_glob(pages "${PROJECT_SOURCE_DIR}" *.md docs/*.md docs/*/*.md tests/*/*.md)
 understudy_test(docs.commands "${tests}/docs/commands" $<TARGET_FILE_DIR:node> ${pages})
