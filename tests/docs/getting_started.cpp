@@ -81,6 +81,27 @@ int main(int argc, char** argv) {
 
 } // namespace with_options
 
+namespace with_flags {
+
+int main(int argc, char** argv) {
+  const auto exit_status = [](const understudy::failure& why) {
+    if (why.code == understudy::errc::stopped) // after --help, or a successful --verify
+      return 0;
+    std::cerr << why << '\n';
+    return 1;
+  };
+  understudy::networked_config config;
+  const auto options = understudy::service_options_from(config, argc, argv);
+  if (!options)
+    return exit_status(options.error());
+
+  caf::actor_system system{config};
+  const auto service = understudy::start_service<inventory>(system, *options);
+  return service ? service->ended().get() : exit_status(service.error());
+}
+
+} // namespace with_flags
+
 struct box_office {
   struct sell {
     using reply = int;

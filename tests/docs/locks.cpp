@@ -14,14 +14,14 @@
 #include <string>
 
 using namespace std::chrono_literals;
-namespace st = understudy::structures;
+namespace structures = understudy::structures;
 
-UNDERSTUDY_MESSAGES_OF(page_messages, st::locks<>, st::queue<>)
+UNDERSTUDY_MESSAGES_OF(page_messages, structures::locks<>, structures::queue<>)
 
-void write_report(st::fencing_token) {}
+void write_report(structures::fencing_token) {}
 
-void report(caf::actor_system& system, const understudy::caller<st::locks<>>& node) {
-  const st::lock_client doors{system, node};
+void report(caf::actor_system& system, const understudy::caller<structures::locks<>>& node) {
+  const structures::lock_client doors{system, node};
   const auto held = doors.acquire({.key = "report", .lease = 10s, .wait = 1min}).get();
   if (held && held->is_held())
     write_report(held->token());
@@ -30,18 +30,19 @@ void report(caf::actor_system& system, const understudy::caller<st::locks<>>& no
     std::cout << rival.error() << '\n';
 }
 
-void produce(const understudy::caller<st::queue<>>& node) {
-  node.submit(st::queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {1s}}).wait();
+void produce(const understudy::caller<structures::queue<>>& node) {
+  node.submit(structures::queue<>::enqueue{.key = "mail", .payload = "Hello", .backoff = {1s}})
+      .wait();
 }
 
-void synchronize(const understudy::caller<st::queue<>>& node) {
-  const st::queue<>::enqueue sync{.key = "sync", .payload = "7", .unique_id = "customer-7"};
-  node.submit(st::queue<>::enqueue_unique{sync, st::unique_until::claimed}).wait();
+void synchronize(const understudy::caller<structures::queue<>>& node) {
+  const structures::queue<>::enqueue sync{.key = "sync", .payload = "7", .unique_id = "customer-7"};
+  node.submit(structures::queue<>::enqueue_unique{sync, structures::unique_until::claimed}).wait();
 }
 
-void work(caf::actor_system& system, const understudy::caller<st::queue<>>& node,
+void work(caf::actor_system& system, const understudy::caller<structures::queue<>>& node,
           const std::stop_token& stop, const std::function<bool(const std::string&)>& send_mail) {
-  const st::queue_client worker{system, node};
+  const structures::queue_client worker{system, node};
   while (const auto job = worker.take({.keys = {"mail"}, .limit = 5min}, stop).get()) {
     std::cout << "attempt " << job->attempts() << ": " << job->payload() << '\n';
     if (send_mail(job->payload()))
@@ -52,7 +53,7 @@ void work(caf::actor_system& system, const understudy::caller<st::queue<>>& node
 }
 
 void send_after_one_failure() {
-  lone_node<st::queue<>> here;
+  lone_node<structures::queue<>> here;
   std::stop_source sent;
   int attempts = 0;
   produce(here.node);
@@ -62,6 +63,6 @@ void send_after_one_failure() {
 
 int main() {
   send_after_one_failure();
-  lone_node<st::locks<>> here;
+  lone_node<structures::locks<>> here;
   report(here.system, here.node);
 }

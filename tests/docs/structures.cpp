@@ -13,10 +13,10 @@
 #include <string>
 
 using namespace std::chrono_literals;
-namespace st = understudy::structures;
+namespace structures = understudy::structures;
 
-using logins = st::map<std::string, std::string>;
-UNDERSTUDY_MESSAGES_OF(page_messages, logins, st::counters<>, st::limiter<>)
+using logins = structures::map<std::string, std::string>;
+UNDERSTUDY_MESSAGES_OF(page_messages, logins, structures::counters<>, structures::limiter<>)
 
 void log_in(const understudy::caller<logins>& node) {
   node.submit(logins::put{.key = "eu/7f3a", .value = "ann", .ttl = 30min}).wait();
@@ -30,21 +30,21 @@ void promote(const understudy::caller<logins>& node) {
     const logins::put next{.key = "eu/7f3a",
                            .value = old.value + ',' + role,
                            .keep_ttl = true,
-                           .only_if = st::has_revision(old.revision)};
+                           .only_if = structures::has_revision(old.revision)};
     std::cout << role << (node.submit(next).get().value().done ? ": added\n" : ": read again\n");
   }
 }
 
 void rotate_cookie(const understudy::caller<logins>& node) {
   for (const std::string cookie : {"eu/91c0", "eu/e5d2"}) {
-    const logins::transact rotate{
-        {logins::erase{"eu/7f3a", st::is_present}, logins::put{cookie, "ann,admin", 30min}}};
+    const logins::transact rotate{{logins::erase{"eu/7f3a", structures::is_present},
+                                   logins::put{cookie, "ann,admin", 30min}}};
     std::cout << cookie << (node.submit(rotate).get().value().done ? " is valid\n" : " is late\n");
   }
 }
 
 void print(const understudy::caller<logins>& node) {
-  logins::list rest{.keys = st::with_prefix("eu/")};
+  logins::list rest{.keys = structures::with_prefix("eu/")};
   do {
     const auto page = node.query(rest).get().value();
     for (const auto& [cookie, login] : page.items)
@@ -59,8 +59,8 @@ bool is_logged_in(const understudy::node<logins>& node, const std::string& cooki
   return view.age() < 1s && view->find(cookie, view.stamp()) != nullptr;
 }
 
-void sell(const understudy::caller<st::counters<>>& node) {
-  using stock = st::counters<>;
+void sell(const understudy::caller<structures::counters<>>& node) {
+  using stock = structures::counters<>;
   node.submit(stock::add{.key = "tea", .by = 3}).wait();
   for (const auto* customer : {"ann", "bob"}) {
     const auto sold = node.submit(stock::add{.key = "tea", .by = -2, .least = 0}).get().value();
@@ -69,8 +69,8 @@ void sell(const understudy::caller<st::counters<>>& node) {
   }
 }
 
-void reset_passwords(const understudy::caller<st::limiter<>>& node) {
-  const st::limiter<>::take one{.key = "192.0.2.7", .rate = {.permits = 2, .per = 24h}};
+void reset_passwords(const understudy::caller<structures::limiter<>>& node) {
+  const structures::limiter<>::take one{.key = "192.0.2.7", .rate = {.permits = 2, .per = 24h}};
   for (int attempt = 1; attempt <= 3; ++attempt) {
     const auto got = node.submit(one).get().value();
     if (got.granted)
@@ -82,8 +82,8 @@ void reset_passwords(const understudy::caller<st::limiter<>>& node) {
 }
 
 int main() {
-  sell(lone_node<st::counters<>>{}.node);
-  reset_passwords(lone_node<st::limiter<>>{}.node);
+  sell(lone_node<structures::counters<>>{}.node);
+  reset_passwords(lone_node<structures::limiter<>>{}.node);
 
   const lone_node<logins> here;
   log_in(here.node);
