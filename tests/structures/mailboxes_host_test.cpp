@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -249,6 +250,26 @@ TEST_CASE_FIXTURE(hosting, "a sender has several open commands, but a name keeps
   start_host();
   CHECK(usage().waiting == 3);
   CHECK(actors.at("k/a")->open.value().body.text() == "0");
+}
+
+TEST_CASE_FIXTURE(hosting, "a sender gets the answers of a new cluster with a longer log") {
+  int answers = 0;
+  const auto ask = [&](int names) {
+    for (int i = 0; i < names; ++i)
+      sender.add({"k/" + std::to_string(i)}, true, time() + 1h,
+                 [&](const expected<bytes>& got) { answers += got ? 1 : 0; });
+    start_host();
+    for (const auto& name : std::exchange(handled, {}))
+      end(name);
+    run();
+  };
+  ask(50); // the answers of one entry get numbers far above its index
+  REQUIRE(answers == 50);
+  calls.clear();
+  host.reset();
+  machine = {};
+  ask(1);
+  CHECK(answers == 51);
 }
 
 TEST_CASE_FIXTURE(hosting, "a host ends if its query meets a stopped state machine") {

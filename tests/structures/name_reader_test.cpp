@@ -66,6 +66,8 @@ struct desk : structure_support::updated_office, mail::call_driver {
     calls.push_back({std::get<query>(std::move(what)), std::move(then)});
   }
 
+  [[nodiscard]] cluster_id called_cluster() const override { return cluster; }
+
   void write(const std::string& name, std::string text) {
     apply(mail::letter{"note/" + name});
     apply(mail::finish{
@@ -142,6 +144,7 @@ struct desk : structure_support::updated_office, mail::call_driver {
   std::deque<open_call> calls;
   std::vector<std::string> results;
   instant time = {};
+  cluster_id cluster = {1};
 };
 
 TEST_CASE_FIXTURE(desk, "queries with the same terms share a call, and fail alone") {
@@ -304,6 +307,19 @@ TEST_CASE_FIXTURE(desk, "a caller sees the state of a new cluster with a shorter
   machine = empty.first;
   now = empty.second;
   end_round(reply{{}, now.index});
+  settle();
+  CHECK(ended() == "0");
+}
+
+TEST_CASE_FIXTURE(desk, "a caller sees the state of a new cluster with a longer log") {
+  write("other", "");
+  const auto without_name = machine;
+  write("a", "one");
+  read("a", 3);
+  settle();
+  machine = without_name;
+  cluster = {2};
+  write("other", "");
   settle();
   CHECK(ended() == "0");
 }

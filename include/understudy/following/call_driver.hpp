@@ -5,6 +5,7 @@
 /// Defines the interface through which hosts, senders and readers call their structure.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/ids.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
 
@@ -28,6 +29,9 @@ public:
 
   /// Returns true if a node that refuses calls with `stopped` may enter its cluster again.
   [[nodiscard]] virtual bool may_reenter() const { return false; }
+
+  /// Returns the cluster that a client calls, if it is known. A node never changes its cluster.
+  [[nodiscard]] virtual cluster_id called_cluster() const { return {}; }
 
 protected:
   ~call_driver() = default;

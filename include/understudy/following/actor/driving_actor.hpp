@@ -102,6 +102,11 @@ private:
     return body && body->lives && !body->lives->is_ending();
   }
 
+  [[nodiscard]] cluster_id called_cluster() const override {
+    const auto body = body_.lock();
+    return body && !body->lives ? body->status().cluster : cluster_id{};
+  }
+
   std::weak_ptr<const node_body> body_;
   std::set<instant> timers_ = {instant::max()};
   bool has_planned_ = false;

@@ -101,6 +101,8 @@ private:
 
   /// Moves the first names of `from` into one call.
   void read_first(const terms& how, batch& from) {
+    if (!cluster_)
+      cluster_ = driver_.called_cluster();
     batch sent;
     mail::read_states asked;
     while (!from.empty() && sent.size() < names_max)
@@ -197,8 +199,8 @@ private:
     log_.poll<mail::read_changes>(encode_query<mailboxes>(mail::read_changes{after}), then, after);
   }
 
-  /// Any name may have changed before version 3, after a restore, and after a failure. An older
-  /// node lacks the query, so only the read of a state can end a wait for good.
+  /// Any name may have changed before version 3, after a restore, after a failure, and in another
+  /// cluster. An older node lacks the query, so only the read of a state can end a wait for good.
   void on_changes(log_index after, const expected<mail::read_changes::reply>& found,
                   log_index through, instant now) {
     const bool sweeps = found
@@ -206,7 +208,8 @@ private:
                             : found.error().code != errc::timed_out;
     polled_through_ = std::min(polled_through_, through);
     log_.pause_until(now + (sweeps ? sweep_pause : poll_pause));
-    if (sweeps)
+    const auto earlier = std::exchange(cluster_, driver_.called_cluster());
+    if (sweeps || earlier != cluster_)
       wake(parked_.begin(), parked_.end(), through);
     else if (found)
       for (const auto name : found->names)
@@ -244,6 +247,7 @@ private:
   std::set<std::pair<instant, ticket>> deadlines_; ///< of the callers that have been parked
   parked_set parked_;
   log_index polled_through_ = no_index; ///< the next poll begins after this entry
+  cluster_id cluster_ = {};             ///< in which the parked callers have read
   ticket newest_ = {};
 };
 

@@ -6,6 +6,9 @@
 ///
 /// Each `send` carries a batch, and a name is in only one open `send`. So its messages keep their
 /// order, even if a command fails. A message that may have been accepted is never sent again.
+///
+/// The number of the last answer that was read would hide and drop the answers of a new cluster. So
+/// only one `send` carries that number, and the sender then forgets it. A poll without it is safe.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
@@ -110,6 +113,7 @@ private:
     std::vector<ticket> requests;
     std::bitset<buckets> names;
     bool has_keys = false;
+    std::uint64_t seen = 0; ///< as in `send`
   };
 
   [[nodiscard]] static bool is_final(errc code) {
@@ -133,9 +137,10 @@ private:
   }
 
   void send_batch(instant now) {
-    send batch{id_, seen_};
-    std::vector<std::string> keys;
     flight sent;
+    sent.seen = std::ranges::count(flights_, seen_, &flight::seen) == 0 ? seen_ : 0;
+    send batch{id_, sent.seen};
+    std::vector<std::string> keys;
     auto space = sending_.space();
     for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
       const auto& one = open_.at(*i);
@@ -156,6 +161,8 @@ private:
     const auto own = flights_.insert(flights_.end(), std::move(sent));
     const auto then = [this, own](const expected<send::reply>& got, instant) {
       got ? on_sent(own->requests, *got) : on_failure(*own, got.error());
+      if (own->seen == seen_)
+        seen_ = 0;
       flights_.erase(own);
     };
     if (const auto limit = batch.keep; own->has_keys)
@@ -208,10 +215,12 @@ private:
   }
 
   bool on_answers(const read_answers::reply& got) {
+    if (got.answers.empty())
+      return false;
     seen_ = got.seen;
     for (const auto& one : got.answers)
       end(one);
-    return !got.answers.empty();
+    return true;
   }
 
   void time_out(ticket number) {
