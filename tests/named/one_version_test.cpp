@@ -25,13 +25,25 @@ struct pass {
   friend auto operator<=>(const pass&, const pass&) = default;
 };
 
+struct passes {
+  using reply = int;
+  std::set<pass> all;
+};
+
 /// An own member without a version.
 struct ledger {
   struct close {
     static constexpr std::uint32_t since = 2;
     using reply = int;
   };
-  using commands = understudy::commands<pass, close>;
+  using commands = understudy::commands<pass, passes, close>;
+  struct note_of {
+    using reply = int;
+    pass asked;
+  };
+  using queries = understudy::queries<note_of>;
+  [[nodiscard]] int query(const note_of& what) const { return what.asked.note; }
+  int apply(const passes&) { return ++notes; }
   int apply(const pass& what) { return notes += what.note; }
   int apply(close) { return notes += 100; }
   [[nodiscard]] ledger freeze() const { return *this; }
@@ -48,7 +60,7 @@ struct seat {
     bool twice = false;
   };
   struct retire {};
-  using messages = commands<buy, pass, retire>;
+  using messages = commands<buy, pass, retire, passes>;
 
   pass handle(buy what, const named<seat>& me) {
     const pass made{now.note, 1};
@@ -60,6 +72,7 @@ struct seat {
     return now = made;
   }
   int handle(const pass& what) { return received += 10 + what.note; }
+  int handle(const passes&) { return ++received; }
   void handle(retire, const named<seat>& me) {
     ++received;
     me.submit<books>(ledger::close{});
@@ -75,10 +88,21 @@ struct theater : combined<theater, seats, books> {
   struct book {
     using reply = int;
   };
-  using commands = understudy::commands<book>;
+  struct book_twice {
+    using reply = int;
+    bool by_letter = false;
+  };
+  using commands = understudy::commands<book, book_twice>;
+  static int apply(book_twice what, transaction& all) {
+    const passes both{{pass{0, 1}, pass{0, 2}}};
+    if (!what.by_letter)
+      return all.apply<books>(both);
+    all.apply<seats>(letter_to<seat>("box", both));
+    return 0;
+  }
   static int apply(book, transaction& all) {
     all.apply<seats>(letter_to<seat>("box", pass{0, 1}));
-    return all.apply<books>(pass{0, 1});
+    return all.apply<books>(pass{0, 1}) + all.query<books>(ledger::note_of{{0, 10}});
   }
 };
 
@@ -168,8 +192,23 @@ TEST_CASE_FIXTURE(before_switch, "a message waits for the version that its comma
 TEST_CASE_FIXTURE(before_switch, "a transaction gives a member only the fields in use") {
   CHECK(bench.submit(theater::book{}) == 0);
   REQUIRE(bench.finish_update());
-  CHECK(bench.submit(theater::book{}) == 1);
+  CHECK(bench.submit(theater::book{}) == 11);
   CHECK(bench.state<seat>("box")->received == 21);
+}
+
+TEST_CASE("a transaction whose reset would merge two keys stops, because an old build applies it") {
+  for (const bool by_letter : {false, true}) {
+    const auto port = make_port<theater>();
+    const auto apply = [&] {
+      return port
+          ->apply(encode_command<theater>(theater::book_twice{by_letter}), {{1}, {1}, {1s}},
+                  nullptr)
+          .has_value();
+    };
+    CHECK_THROWS_WITH(apply(), doctest::Contains{"only if `all.version() > 1`"});
+    port->use_version(2);
+    CHECK(apply());
+  }
 }
 
 TEST_CASE("a transaction can send a new field before a host has raised the kinds") {

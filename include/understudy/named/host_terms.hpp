@@ -6,6 +6,7 @@
 
 #include <understudy/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
 
 #include <algorithm>
@@ -60,7 +61,7 @@ namespace understudy::structures::detail {
 
 /// Adds the remedy to the refusal of a host that is older than the kinds in use.
 [[nodiscard]] inline failure with_remedy(failure why, const mail::host_terms& terms) {
-  constexpr std::string_view before = " of the kinds, but version ";
+  constexpr std::string_view before = understudy::detail::version_refusal::kinds_use;
   const auto at = why.detail.find(before);
   if (at == std::string::npos)
     return why;

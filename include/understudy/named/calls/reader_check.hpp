@@ -5,6 +5,7 @@
 /// Withholds the replies of a kind whose stored states this build would misread.
 
 #include <understudy/named/calls/channel.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <chrono>
@@ -34,8 +35,8 @@ public:
       return;
     how.body = encode_query<mailboxes>(mail::read_layouts{});
     driver_.call(std::move(how), timeout,
-                 [&own, &types, kind = name.substr(0, name.find('/'))](const expected<reply>& got,
-                                                                       instant time) {
+                 [&own, &types, kind = std::string{mail::kind_in(name)}](const expected<reply>& got,
+                                                                         instant time) {
                    judge(own, {kind, types},
                          got.map(&reply::body).and_then(decode_reply<mail::read_layouts>), time);
                    for (const auto& one : std::exchange(own.waiting, {}))

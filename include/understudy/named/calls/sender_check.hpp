@@ -6,6 +6,7 @@
 
 #include <understudy/following/error_table.hpp>
 #include <understudy/named/calls/channel.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 #include <understudy/wire/request.hpp>
@@ -36,7 +37,7 @@ public:
     }
     auto found = verdicts_.find(types);
     if (found == verdicts_.end())
-      found = verdicts_.emplace(types, judge({what.to.substr(0, what.to.find('/')), *types})).first;
+      found = verdicts_.emplace(types, judge({std::string{mail::kind_in(what.to)}, *types})).first;
     const auto parts = wire::split_request(what.body.data.view());
     const bool is_lacking = found->second.result && parts && parts->tag >= found->second.messages
                             && what.body.version <= census_.version;

@@ -9,6 +9,7 @@
 
 #include <understudy/named/host/name_table.hpp>
 #include <understudy/named/host/update.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -85,7 +86,7 @@ public:
   void defer(name_place one, const std::string& reason, instant now) {
     const auto& work = one->current->work;
     const interval pause = std::chrono::seconds{std::min<std::uint64_t>(work.deferrals + 1, 3)};
-    in_.remarks.add("a message of the kind " + one->name.substr(0, one->name.find('/'))
+    in_.remarks.add("a message of the kind " + std::string{mail::kind_in(one->name)}
                         + " waits until the update is finished: " + reason,
                     now + pause + std::chrono::seconds{2});
     one->actor = nullptr; // it has the changes of the attempt in its memory

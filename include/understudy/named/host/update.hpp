@@ -5,6 +5,8 @@
 /// Takes a host through an update: the messages that wait for it, the reset fields, and the switch.
 
 #include <understudy/named/host/host_calls.hpp>
+#include <understudy/structures/before_switch.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/wire/request.hpp>
 
 #include <algorithm>
@@ -17,19 +19,18 @@
 
 namespace understudy::structures::detail {
 
-/// Returns true if a submitted command is refused only until a switch. A refusal in the log has
-/// only its text. No switch helps a command that this build itself refuses.
+/// Returns true if a submitted command is refused only until a switch. No switch helps a command
+/// that this build itself refuses.
 [[nodiscard]] inline bool lacks_version(const failure& why, const bytes& submitted,
                                         const mail::host_terms& own) {
+  using namespace understudy::detail::version_refusal;
   const std::string_view text = why.detail;
   const auto has = [&](std::string_view part) { return text.find(part) != std::string_view::npos; };
   if (why.code == errc::version_not_in_use)
     return std::ranges::all_of(understudy::detail::command_group::split(submitted),
                                [&](const bytes& one) { return own.check && own.check(one); });
-  return text.starts_with("it needs a newer version of the state machine")
-         || text.starts_with("a message needs version ")
-         || text.starts_with("a host knows only version ")
-         || (text.starts_with("the request for member ") && has("but its receiver uses version"));
+  return text.starts_with(of_command) || text.starts_with(std::string{of_message} + needs)
+         || text.starts_with(of_raise) || (text.starts_with(of_request) && has(receiver_uses));
 }
 
 /// Returns the reason why an attempt can succeed only later in an update, or an empty text.
@@ -45,7 +46,7 @@ namespace understudy::structures::detail {
     return "it sends a message of the new version";
   if (!is_failure(what) || in.format < 4)
     return {};
-  const auto kind = of.of.name.substr(0, of.of.name.find('/'));
+  const auto kind = mail::kind_in(of.of.name);
   const auto own = std::ranges::find(in.terms.types, kind, &kind_types::name);
   const auto parts = wire::split_request(of.body.view());
   if (own == in.terms.types.end() || !parts || parts->tag < own->messages)

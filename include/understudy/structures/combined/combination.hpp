@@ -9,6 +9,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/combined/carrier.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/structures/combined/requirements.hpp>
@@ -289,8 +290,8 @@ private:
   /// Builds with and without a newer command give the same reason for its refusal.
   [[nodiscard]] static expected<void> apply_carried(const entry_run& run, const bytes& command) {
     if (since_in(command) > run.version)
-      return fail(errc::version_not_in_use, "it needs a newer version of the state machine than "
-                                                + std::to_string(run.version));
+      return fail(errc::version_not_in_use,
+                  version_refusal::of_command + std::to_string(run.version));
     bytes report;
     expected<bytes> done;
     try {

@@ -18,6 +18,7 @@
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_code.hpp>
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/structures/combined/version_table.hpp>
 #include <understudy/wire/members.hpp>
@@ -71,6 +72,9 @@ public:
   /// Returns a member's reply to a query, at the time of the command.
   template <member_tag_of<M> Tag, query_of<typename Tag::machine> Q>
   [[nodiscard]] typename Q::reply query(const Q& what) const {
+    if constexpr (detail::has_service_version<M>)
+      if (Q older{}; resets() && detail::reset_request(fields_in_use(), what, older))
+        return detail::ask_decoded(member<Tag>(), older, {at_.index, at_.stamp});
     return detail::ask_decoded(member<Tag>(), what, {at_.index, at_.stamp});
   }
 
@@ -101,8 +105,14 @@ private:
   transaction(M& machine, const applied_at& at, std::uint32_t version)
       : machine_{machine}, at_{at}, version_{version} {
     if constexpr (detail::has_service_version<M>)
-      if (version < version_of<M>)
-        detail::fields_of_transaction = std::max(version, detail::common_from<M> - 1);
+      if (resets())
+        detail::fields_of_transaction = fields_in_use();
+  }
+
+  // These two functions are for a service with one version.
+  [[nodiscard]] bool resets() const { return version_ < version_of<M>; }
+  [[nodiscard]] std::uint32_t fields_in_use() const {
+    return std::max(version_, detail::common_from<M> - 1);
   }
 
   template <class Tag> void require(detail::needed_versions needs) const {
@@ -115,11 +125,9 @@ private:
   template <class Tag, class C> typename C::reply step_in_version(const C& what) {
     if constexpr (detail::has_service_version<M>) {
       using machine = typename Tag::machine;
-      const auto used = std::max(version_, detail::common_from<M> - 1);
-      if (used < version_of<M>
-          && detail::needs_in_list<machine>(encode_or_refuse<machine>(what)).fields > used)
-        if (C older{}; wire::detail::copy_as_of(used, what, older))
-          return step<Tag>(older);
+      const auto used = fields_in_use();
+      if (C older{}; resets() && detail::reset_request(used, what, older))
+        return step<Tag>(older);
       // The hosts raise the version of the kinds only a moment after the switch.
       if constexpr (requires { member<Tag>().lags_behind(what, used); })
         if (used >= detail::common_from<M> && member<Tag>().lags_behind(what, used)) {

@@ -17,6 +17,7 @@
 /// members have the cluster's version.
 
 #include <understudy/machine.hpp>
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 
 #include <algorithm>
@@ -235,8 +236,8 @@ template <class M, class Tag> struct member_versions {
     if (needed == no_version)
       return "the request needs version " + std::to_string(version) + " of " + member_text<Tag>()
              + ": " + step_to_add_row(version);
-    return "the request for " + member_text<Tag>() + " needs version " + std::to_string(needed)
-           + " of the state machine, but its receiver uses version " + std::to_string(cluster);
+    return version_refusal::of_request + member_text<Tag>() + version_refusal::needs
+           + std::to_string(needed) + version_refusal::receiver_uses + std::to_string(cluster);
   }
 };
 

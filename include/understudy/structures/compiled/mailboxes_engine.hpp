@@ -6,9 +6,11 @@
 
 #include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/host_rules.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/message_rules.hpp>
 #include <understudy/structures/mailboxes/name_rules.hpp>
@@ -112,8 +114,9 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::join& c, const applie
   if (const auto token = apply(mail::renew{c.host, c.lease}, at); token.value != 0)
     return token;
   if (c.version < all_.version)
-    refuse("the host knows version " + std::to_string(c.version) + " of the kinds, but version "
-           + std::to_string(all_.version) + " is in use");
+    refuse("the host knows version " + std::to_string(c.version)
+           + understudy::detail::version_refusal::kinds_use + std::to_string(all_.version)
+           + " is in use");
   if (all_.slots.hosts().size() >= mail::slot_count)
     refuse("there are already " + std::to_string(mail::slot_count) + " hosts");
   if (all_.is_new())
@@ -185,7 +188,7 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
   detail::kind_census census{all_.version};
   for (auto next = all_.states.begin();
        next != all_.states.end() && census.kinds.size() < detail::layout_table::kinds_max;) {
-    const auto kind = next->first.substr(0, next->first.find('/'));
+    const auto kind = std::string{mail::kind_in(next->first)};
     census.kinds[kind].is_stored = true;
     next = all_.states.lower_bound(kind + '0'); // the character after the slash
   }
@@ -298,8 +301,8 @@ UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const appli
   for (const auto& [id, host] : all_.slots.hosts())
     if (host.version < c.version) {
       const auto label = all_.takeovers.of(id).origin.label; // always empty in version 1
-      refuse("a host knows only version " + std::to_string(host.version) + " of the kinds"
-             + (label.empty() ? "" : ": " + label));
+      refuse(understudy::detail::version_refusal::of_raise + std::to_string(host.version)
+             + " of the kinds" + (label.empty() ? "" : ": " + label));
     }
   all_.version = std::max(all_.version, c.version);
   return query(get_usage{});

@@ -22,6 +22,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/wire/request.hpp>
 #include <understudy/wire/versioned.hpp>
@@ -124,7 +125,7 @@ template <actor_kind K, class M>
   auto made = detail::encode_letter<K>(name, what, delay, order);
   if constexpr (std::default_initializable<M> && wire::codable<M>)
     if (const auto used = understudy::detail::fields_of_transaction; made.body.version > used)
-      if (M older{}; wire::detail::copy_as_of(used, what, older))
+      if (M older{}; understudy::detail::reset_request(used, what, older))
         return detail::encode_letter<K>(name, older, delay, order);
   return made;
 }

@@ -4,6 +4,7 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
@@ -26,7 +27,8 @@ namespace understudy::structures::detail {
     return fail(errc::too_large, std::move(*bad));
   if (data.version > in.version && !in.is_new())
     return fail(errc::version_not_in_use,
-                std::string{what} + " needs version " + std::to_string(data.version)
+                std::string{what} + understudy::detail::version_refusal::needs
+                    + std::to_string(data.version)
                     + " of the kinds: update all hosts, and submit raise_version");
   return {};
 }
@@ -37,8 +39,8 @@ namespace understudy::structures::detail {
     return fail(errc::rejected, std::move(*bad));
   if (auto bad = check_duration("delay", what.delay))
     return fail(errc::rejected, std::move(*bad));
-  return check_payload(in, "a message", what.body, "message_bytes_max",
-                       in.limits.message_bytes_max);
+  return check_payload(in, understudy::detail::version_refusal::of_message, what.body,
+                       "message_bytes_max", in.limits.message_bytes_max);
 }
 
 [[nodiscard]] inline expected<void> check_timers(const mail_store& in,

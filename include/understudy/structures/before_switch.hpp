@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Provides the rules that transactions, mailboxes and hosts share until a new version is in use.
+
+#include <understudy/core/machine_version.hpp>
+#include <understudy/wire/versioned.hpp>
+
+#include <cstdint>
+#include <stdexcept>
+#include <string>
+
+namespace understudy::detail {
+
+/// The newest fields that the transaction of this thread may give to a member. `letter_to` needs
+/// it, because it encodes a message before the transaction sees it.
+inline thread_local std::uint32_t fields_of_transaction = any_fields;
+
+/// Returns true if a request in a transaction sets fields after the version `used`. `older`, a new
+/// value, is then the request that an old build has made.
+///
+/// If two keys merge, that request is unknown: the old build may have kept either value, or their
+/// sum. Each result and each refusal could diverge, so an exception stops the state machine.
+template <wire::codable T>
+[[nodiscard]] bool reset_request(std::uint32_t used, const T& request, T& older) {
+  try {
+    if (wire::oldest_version_for(request) <= used)
+      return false;
+    const auto reset = wire::detail::copy_as_of(used, request, older);
+    if (T whole{}; reset || !wire::detail::copy_as_of(any_fields, request, whole))
+      return reset.has_value();
+    throw std::logic_error{"the transaction cannot act as an old build: " + reset.error().detail
+                           + ". Set an added field in a key only if `all.version() > "
+                           + std::to_string(used) + '`'};
+  } catch (const wire::detail::too_deep&) {
+    return false; // a caller can cause this in old builds too
+  }
+}
+
+/// A refusal in the log has only its text, so a host recognizes these parts. They never change.
+namespace version_refusal {
+
+inline constexpr auto of_command = "it needs a newer version of the state machine than ";
+inline constexpr auto of_request = "the request for ";
+inline constexpr auto receiver_uses = " of the state machine, but its receiver uses version ";
+inline constexpr auto of_message = "a message";
+inline constexpr auto needs = " needs version ";
+inline constexpr auto of_raise = "a host knows only version ";
+inline constexpr auto kinds_use = " of the kinds, but version ";
+
+} // namespace version_refusal
+
+} // namespace understudy::detail
