@@ -8,9 +8,12 @@
 //   4         adds a member
 //   5         removes a kind
 //   swapped   is build 1 with two swapped fields in a kind
+//   hostless  has the kinds of `swapped`, and runs no host
 //   strict    is build 1 with a lower limit in `apply`
 //   separate  has version 2 of the state machine, and version 4 of its fields and kinds
 //   common    follows `separate` with `service_version`, and adds a field
+//   coupons1  has only a kind, without a combined machine
+//   coupons2  is its version 2
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
@@ -20,6 +23,7 @@
 #include <understudy/structures/queue.hpp>
 #include <understudy/structures/topics.hpp>
 
+#include <cstdint>
 #include <cstdlib>
 #include <map>
 #include <string>
@@ -180,6 +184,16 @@ template <class Shop, class... Kinds> int run(int argc, char** argv) {
   return us::run_actors<Shop, Kinds...>(argc, argv, {.offers = {"seat/buy"}});
 }
 
+int run_without_host(int argc, char** argv) {
+  us::service_options options;
+  options.admin.api = us::describe<v1::shop, v1::seat, swapped::coupon>(us::json_form::readable);
+  return us::run_service<v1::shop>(argc, argv, {}, options);
+}
+
+template <std::uint32_t Version> int run_coupons(int argc, char** argv) {
+  return us::run_actors<v1::coupon>(argc, argv, {.version = Version});
+}
+
 int main(int argc, char** argv) {
   const std::map<std::string_view, int (*)(int, char**)> builds{
       {"1", run<v1::shop, v1::seat, v1::coupon>},
@@ -188,9 +202,12 @@ int main(int argc, char** argv) {
       {"4", run<v4::shop, v3::seat, v1::coupon>},
       {"5", run<v5::shop, v3::seat>},
       {"swapped", run<v1::shop, v1::seat, swapped::coupon>},
+      {"hostless", run_without_host},
       {"strict", run<v1::shop, v1::seat, v1::coupon>},
       {"separate", run<separate::shop, separate::seat>},
       {"common", run<common::shop, common::seat>},
+      {"coupons1", run_coupons<1>},
+      {"coupons2", run_coupons<2>},
   };
   return builds.at(build_name())(argc, argv);
 }
