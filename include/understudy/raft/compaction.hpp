@@ -12,6 +12,7 @@
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/retention.hpp>
 #include <understudy/raft/snapshot_orders.hpp>
+#include <understudy/raft/snapshot_points.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -264,11 +265,14 @@ private:
   static constexpr interval turn_pause_max
       = std::chrono::minutes{2}; ///< a turn may move the leader
 
-  /// Returns true if the log since the last snapshot has reached both `snapshot_after_bytes` and
-  /// the size of that snapshot.
-  [[nodiscard]] bool has_grown(const core_state& state) const {
-    return grown(state) >= state.options.snapshot_after_bytes
-           && (!state.image || grown(state) >= state.image->size());
+  /// Returns true if the log since the last snapshot is near both `snapshot_after_bytes` and the
+  /// size of that snapshot.
+  [[nodiscard]] bool has_grown(const core_state& state) {
+    const auto limit = std::max<std::uint64_t>(state.options.snapshot_after_bytes,
+                                               state.image ? state.image->size() : 0);
+    return points_.is_due(
+        {state.covered(), state.handed(), state.log.last().index, grown(state), limit},
+        state.newest().content.get(), state.self);
   }
 
   [[nodiscard]] std::size_t grown(const core_state& state) const {
@@ -276,6 +280,7 @@ private:
   }
 
   snapshot_orders orders_;
+  detail::snapshot_points points_;
   retention retention_;
   std::optional<request> asked_;
   std::shared_ptr<const snapshot> made_; ///< the replica's reply

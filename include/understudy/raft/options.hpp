@@ -42,8 +42,8 @@ struct core_options {
   std::size_t catch_up_gap = 1'024;             ///< maximum lag in entries that counts as caught up
   std::size_t pullers_max = 1'024;              ///< maximum number of waiting pull requests; > 0
 
-  /// Growth of the log in bytes after which the node takes a snapshot; > 0. The growth must also
-  /// reach the size of the last snapshot.
+  /// Maximum growth of the log in bytes before the node takes a snapshot; > 0. If the last snapshot
+  /// is larger, its size is the maximum.
   std::size_t snapshot_after_bytes = 4 << 20;
   std::size_t snapshot_chunk_bytes = 1 << 20; ///< maximum size of a chunk; > 0
   /// Maximum size of a snapshot that a node receives into its memory; > 0. A node that receives

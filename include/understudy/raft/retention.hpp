@@ -72,8 +72,7 @@ public:
   }
 
 private:
-  /// Maximum number of entries dropped in one step. Freeing 100,000 entries would delay clients,
-  /// and all nodes compact at the same time.
+  /// Maximum number of entries dropped in one step. Freeing 100,000 entries would delay clients.
   static constexpr std::uint64_t entries_at_once = 2'048;
 
   /// Returns the last index that may leave the memory now.
