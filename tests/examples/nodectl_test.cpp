@@ -6,6 +6,7 @@
 #include "support/scratch.hpp"
 #include <nodectl/commands.hpp>
 #include <nodectl/finish_update.hpp>
+#include <nodectl/history.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -204,6 +205,9 @@ TEST_CASE("a typing error gets a suggestion, and no request is sent") {
              "unknown command 'stauts'; did you mean status?"));
   CHECK(says(refused({"--admni", "a:1", "status"}), "'--admni'; did you mean --admin?"));
   CHECK(says(refused({"--admin", "a:1", "plan", "--dise", "x"}), "did you mean --dies?"));
+  CHECK(says(refused({"--json", "aside"}), "--json must follow the command: aside --json"));
+  for (const auto* entry : {"0", "-1", "1.5", "x", "99999999999999999999"})
+    CHECK(says(refused({"backup", "--before", entry, "f"}), "--before: must be a whole number"));
   CHECK(says(refused({"--admin", "a:1"}), "a command is missing"));
   CHECK(says(refused({"--admin", "a:1", "evict"}), "NAME is required"));
   CHECK(says(refused({"--admin", "a:1", "evict", "x", "y"}),
@@ -694,6 +698,34 @@ TEST_CASE_FIXTURE(fixture, "finish-update takes no step while a member reports a
   data_client service{line.options, nodes, text};
   CHECK_THROWS_AS(update_finisher(line.options, service, text).run(), command_end);
   CHECK(text.str().find("bob reports: its host is refused") != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(fixture, "the node with the longest history is asked first") {
+  const auto keeps = [&](const std::string& at, unsigned first, unsigned last) {
+    const json page{{"first", first}, {"last", last}, {"items", json::array()}};
+    nodes.answers[at + " GET /admin/data/history"]
+        = {.status = 200, .body = page, .bytes = page.dump()};
+  };
+  std::ostringstream text;
+  const auto told = read({"--admin", "a:1,b:2,c:3", "history"}).options;
+  keeps("b:2", 50, 90);
+  keeps("c:3", 20, 60);
+  SUBCASE("and another node adds the newer entries") {
+    history_printer{told, nodes, text, text}.run();
+    CHECK(says(text.str(), "begins with entry 20"));
+    CHECK(nodes.asked.back() == "b:2 GET /admin/data/history");
+    CHECK(nodes.last.query.front().second == "61");
+  }
+  SUBCASE("and a gap after its entries is an error") {
+    keeps("c:3", 20, 30);
+    CHECK_THROWS_AS(history_printer(told, nodes, text, text).run(), command_end);
+    CHECK(says(text.str(), "lacks the entries 31 to 49"));
+  }
+  SUBCASE("also for a backup") {
+    const test_support::scratch place;
+    run({"backup", "--before", "30", place.path("f").c_str()});
+    CHECK(nodes.asked.at(3) == "c:3 GET /admin/backup");
+  }
 }
 
 } // namespace nodectl_test

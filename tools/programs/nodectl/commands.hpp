@@ -16,6 +16,7 @@
 #include "admin_client.hpp"
 #include "backup_contents.hpp"
 #include "events.hpp"
+#include "history_sources.hpp"
 #include "json_text.hpp"
 #include "node_asker.hpp"
 #include "options.hpp"
@@ -100,7 +101,7 @@ private:
       });
     case reply_view::backup:
     case reply_view::remains:
-      return download(places, what);
+      return download(told_.before > 0 ? longest_history_first() : places, what);
     }
     return exit_code::unknown;
   }
@@ -191,6 +192,13 @@ private:
     }
     asker_.forget_complaints();
     return send(row, found);
+  }
+
+  [[nodiscard]] std::vector<std::string> longest_history_first() {
+    std::vector<std::string> places;
+    for (const auto& source : history_sources(told_.addresses, nodes_))
+      places.push_back(source.second);
+    return places;
   }
 
   /// Writes the data of the first node that sends it intact to the file.

@@ -113,6 +113,10 @@ public:
 
   json_tree ask(request what) { return fetch(with_options(std::move(what))); }
 
+  json_tree ask_at(const std::string& address, request what) {
+    return parse(send({address}, with_options(std::move(what))));
+  }
+
   /// Sends a request to a route without the parameter `timeout`.
   json_tree fetch(const request& what) { return parse(send(what)); }
 
@@ -124,8 +128,10 @@ private:
     return what;
   }
 
-  reply send(const request& what) {
-    auto got = asker_.ask(told_.addresses, what);
+  reply send(const request& what) { return send(told_.addresses, what); }
+
+  reply send(const std::vector<std::string>& places, const request& what) {
+    auto got = asker_.ask(places, what);
     if (!got)
       throw command_end{got.error()};
     return std::move(*got);

@@ -196,7 +196,7 @@ private:
   }
 
   void finish_update() { update_finisher{told_, service_, out_}.run(); }
-  void history() { print_history(told_, service_, out_, err_); }
+  void history() { history_printer{told_, nodes_, out_, err_}.run(); }
 
   // -- named actors -------------------------------------------------------------------------------
 

@@ -203,6 +203,8 @@ inline void check_address(const std::string& text, const options& o,
           for (const auto& one : option->get_lnames())
             known.push_back("--" + one);
       const auto name = extra.substr(0, extra.find('='));
+      if (!taken.empty() && taken.front()->get_option_no_throw(name))
+        return name + " must follow the command: " + taken.front()->get_name() + ' ' + extra;
       return "unknown option " + in_quotes(name) + understudy::hint_at(name, known);
     }
   if (!rest.empty() && taken.empty())
@@ -213,6 +215,14 @@ inline void check_address(const std::string& text, const options& o,
   if (!rest.empty())
     return taken.front()->get_name() + " has the unexpected argument " + in_quotes(rest.front());
   return e.what();
+}
+
+/// Returns why the text is not a positive whole number; empty if it is.
+[[nodiscard]] inline std::string complaint_about_number(const std::string& text) {
+  const auto number = setting_value(text);
+  if (number.is_number() && number > 0)
+    return {};
+  return "must be a whole number of at least 1, but is " + in_quotes(text);
 }
 
 /// Adds the argument for a parameter of an admin request. Its values go to `o.query`.
@@ -239,7 +249,7 @@ inline void add_parameter(CLI::App& command, const understudy::web::admin_parame
     break;
   case parameter_kind::number:
     command.add_option_function<std::uint32_t>(p.option, add_number, p.help)
-        ->check(CLI::PositiveNumber);
+        ->check(complaint_about_number);
     break;
   case parameter_kind::flag:
     command.add_flag_callback(p.option, [add] { add("true"); }, p.help);
@@ -270,7 +280,7 @@ inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::strin
                        "replace an existing FILE when the new backup is complete");
       command.add_option("--before", o.before, "go back to before this entry of the history")
           ->type_name("ENTRY")
-          ->check(CLI::PositiveNumber)
+          ->check(complaint_about_number)
           ->excludes("--before-failure");
     }
     if (row.command.view == reply_view::remains)
@@ -328,7 +338,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
       "rescue", "write a backup from the data of nodes whose state machine has stopped");
   rescue->add_option("--before", o.before, "the entry at which the state machine has stopped")
       ->type_name("ENTRY")
-      ->check(CLI::PositiveNumber)
+      ->check(complaint_about_number)
       ->required();
   add_file(*rescue, "the new file, which must not exist", o);
   for (auto* command : {recover, rescue})
