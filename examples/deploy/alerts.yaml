@@ -133,6 +133,13 @@ groups:
         annotations:
           summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} has {{ $value }} days left. Renew and reload it."
 
+      - alert: UnderstudyRenewalRefused
+        expr: understudy_certificate_renewal_refused == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses its new {{ $labels.use }} certificate. Read its log, and correct the files before a restart."
+
       - alert: UnderstudyFailedJobs
         expr: max by (job, member) (understudy_structure_used{resource="failed_jobs"}) > 0
         for: 15m

@@ -352,6 +352,20 @@ tests:
               summary: The node certificate of a has -2 days left. Renew and reload it.
       - {alertname: UnderstudyCertificateExpiring, eval_time: 3m, exp_alerts: []}
 
+  - name: a refused renewal fires unless the remaining files follow soon
+    interval: 1m
+    input_series:
+      - {series: 'understudy_certificate_renewal_refused{job="understudy",instance="a",use="node"}', values: 1 0 1 1 1 0}
+    alert_rule_test:
+      - {alertname: UnderstudyRenewalRefused, eval_time: 3m, exp_alerts: []}
+      - alertname: UnderstudyRenewalRefused
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a, use: node}
+            exp_annotations:
+              summary: a refuses its new node certificate. Read its log, and correct the files before a restart.
+      - {alertname: UnderstudyRenewalRefused, eval_time: 5m, exp_alerts: []}
+
   - name: messages that are set aside fire once for all nodes
     interval: 1m
     input_series:

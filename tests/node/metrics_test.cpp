@@ -124,6 +124,10 @@ TEST_CASE("the metrics of certificates follow a reload") {
   REQUIRE(certificates.reload());
   CHECK(scraped(a, R"(certificate_age_seconds{use="node"})") == about(day));
   CHECK(scraped(a, R"(certificate_days_left{use="node"})") == about(365'000));
+  CHECK(scraped(a, R"(certificate_renewal_refused{use="node"})") == 0);
+  write_tls_files(disk.path(), ours.issue({.names = {"b"}}), ours);
+  CHECK_FALSE(certificates.reload());
+  CHECK(scraped(a, R"(certificate_renewal_refused{use="node"})") == 1);
 }
 
 TEST_CASE_FIXTURE(node_fixture, "an application's metric cannot take a name of the library") {

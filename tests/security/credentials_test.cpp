@@ -47,6 +47,12 @@ std::vector<std::string> names_shown(const credentials& shown, const credentials
 
 using names = std::vector<std::string>;
 
+bool refuses(const credentials& shown, const std::string& why) {
+  const auto done = shown.reload();
+  return !done && done.error().detail.find(why) != std::string::npos
+         && shown.dates().front().renewal_is_refused;
+}
+
 } // namespace
 
 TEST_CASE("renewed files are used once they are read again, by all copies") {
@@ -118,6 +124,105 @@ TEST_CASE("a certificate that has expired does not replace one that is in use") 
   REQUIRE_FALSE(failed);
   CHECK(failed.error().detail.find("own.pem: has expired") != std::string::npos);
   CHECK(names_shown(shown, shown) == names{"n1"});
+}
+
+TEST_CASE("a renewal that peers would refuse leaves the previous files in use") {
+  const shelf s;
+  const auto shown = *credentials::load(s.files);
+  const auto peer = *credentials::load(s.files);
+  const authority theirs{"theirs"};
+  std::string why = "has no valid chain to an authority in " + s.files.authority;
+  SUBCASE("another authority") {
+    test_support::write_tls_files(s.dir.path(""), theirs.issue({}), s.ours);
+  }
+  SUBCASE("another authority with the same name") {
+    test_support::write_tls_files(s.dir.path(""), authority{}.issue({}), s.ours);
+  }
+  SUBCASE("an authority file without the authority in use") {
+    write_file(s.files.authority, theirs.pem());
+  }
+  SUBCASE("a certificate for later") {
+    test_support::write_tls_files(s.dir.path(""), s.ours.issue({.valid_from = 1'000}), s.ours);
+    why = "is not valid yet";
+  }
+  CHECK(refuses(shown, why));
+  CHECK(names_shown(shown, peer) == names{"n1"});
+  s.renew("n2");
+  CHECK(shown.reload());
+  CHECK_FALSE(shown.dates().front().renewal_is_refused);
+}
+
+TEST_CASE("a renewal needs its intermediate authority in one of the files") {
+  const shelf s;
+  const auto shown = *credentials::load(s.files);
+  REQUIRE(shown.accept_connections());
+  const authority middle{"middle", s.ours};
+  const auto own = middle.issue({});
+  test_support::write_tls_files(s.dir.path(""), own, s.ours);
+  CHECK(refuses(shown, "has no valid chain"));
+  write_file(s.files.certificate, own.certificate_pem() + middle.pem());
+  CHECK(shown.reload());
+  test_support::write_tls_files(s.dir.path(""), own, middle);
+  CHECK(shown.reload());
+}
+
+TEST_CASE("a renewal keeps the name of each running node, or the cluster name") {
+  const shelf s;
+  const auto shown = *credentials::load(s.files);
+  auto node = shown.keep_name("n1", "all");
+  s.renew("all");
+  CHECK(shown.reload());
+  s.renew("n2");
+  CHECK(refuses(shown, "is not for n1"));
+  node.reset();
+  CHECK(shown.reload());
+}
+
+TEST_CASE("a client renews a certificate of an authority that only the nodes trust") {
+  const shelf s;
+  const authority of_clients{"clients"};
+  test_support::write_tls_files(s.dir.path(""), of_clients.issue({}), s.ours);
+  const auto shown = *credentials::load(s.files);
+  test_support::write_tls_files(s.dir.path(""), of_clients.issue({}), s.ours);
+  CHECK(shown.reload());
+}
+
+TEST_CASE("two nodes connect at each step of a change of the authority") {
+  const shelf s;
+  const std::vector nodes{*credentials::load(s.files), *credentials::load(s.files)};
+  const auto reload_in_turn = [&] {
+    for (const auto& one : nodes) {
+      CHECK(one.reload());
+      CHECK(names_shown(nodes[0], nodes[1]) == names{"n1"});
+    }
+  };
+  const authority next{"next"};
+  write_file(s.files.authority, s.ours.pem() + next.pem());
+  reload_in_turn();
+  const auto own = next.issue({.names = {"n1"}});
+  write_file(s.files.certificate, own.certificate_pem());
+  write_file(s.files.key, own.key_pem());
+  reload_in_turn();
+  write_file(s.files.authority, next.pem());
+  reload_in_turn();
+}
+
+TEST_CASE("refused files are read again without a change, and each result is reported once") {
+  const shelf s;
+  security::detail::file_changes changes{{s.files.certificate}};
+  std::vector<bool> reports;
+  const auto follow = [&](const expected<void>& outcome) {
+    const auto load = [&] {
+      changes.note_reading();
+      changes.note_outcome(outcome);
+      return outcome;
+    };
+    for (int second = 0; second < 5; ++second)
+      changes.follow(load, [&](const auto& done) { reports.push_back(done.has_value()); });
+  };
+  follow(fail(errc::invalid_option, "is not valid yet"));
+  follow({});
+  CHECK(reports == std::vector{false, true});
 }
 
 TEST_CASE("files that are of no use from the start are refused") {

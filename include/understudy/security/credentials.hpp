@@ -8,12 +8,15 @@
 /// within seconds. `reload` reads them at once. New connections then use the new
 /// files. Open connections continue with the certificate that they began with.
 
+#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/security/tls_files.hpp>
 
 #include <functional>
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy::security {
 
@@ -29,14 +32,24 @@ public:
   /// Returns the certificates for a session that begins now.
   [[nodiscard]] tls_context current() const;
 
-  /// Reads the files again. Fails as `tls_context::load` does, and if the new certificate has
-  /// expired or does not allow what `accept_connections` needs. Then the previous content stays in
-  /// use.
+  /// Returns the dates of the certificates in use, and whether the last `reload` has failed.
+  [[nodiscard]] std::vector<certificate_dates> dates() const;
+
+  /// Reads the files again. If it fails, the previous content stays in use. It fails as
+  /// `tls_context::load` does, and if the new certificate:
+  ///
+  /// - has expired, or is not valid yet
+  /// - lacks what `accept_connections` or `keep_name` needs
+  /// - fails against the authority file, unless the files in use fail that check too
   [[nodiscard]] expected<void> reload() const;
 
   /// Nodes call this before they listen. Fails with `invalid_option` if the certificate is only for
   /// clients. From then on `reload` refuses such a certificate.
   [[nodiscard]] expected<void> accept_connections() const;
+
+  /// Nodes call this. While the result exists, `reload` refuses to replace a certificate that has
+  /// one of these names by a certificate that has neither. `cluster_name` may be empty.
+  [[nodiscard]] std::shared_ptr<void> keep_name(std::string name, std::string cluster_name) const;
 
   /// Reloads the files whenever they change, while the result exists. Nodes and clients call this.
   /// All callers share one thread, which passes each outcome to the `report` of the first caller.

@@ -7,29 +7,64 @@
 #include <understudy/security/file_changes.hpp>
 #include <understudy/security/tls_context.hpp>
 
+#include <algorithm>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy::security {
 
 struct credentials::shared {
+  struct node_name {
+    std::string own;
+    std::string of_cluster;
+
+    [[nodiscard]] bool is_in(const tls_context& shown) const {
+      return std::ranges::any_of(shown.names(), [&](const std::string& one) {
+        return is_same_name(one, own) || is_same_name(one, of_cluster);
+      });
+    }
+  };
+
   shared(tls_files of, std::unique_ptr<detail::file_changes> read, tls_context first)
       : files{std::move(of)}, changes{std::move(read)}, current{std::move(first)} {}
 
-  [[nodiscard]] expected<void> check_accepting(const tls_context& with) const {
-    const auto why = with.complaint_about_accepting();
-    return why.empty() ? expected<void>{}
-                       : detail::file_failure("certificate", files.certificate, why);
+  [[nodiscard]] expected<void> outcome_of(const std::string& complaint) const {
+    return complaint.empty() ? expected<void>{}
+                             : detail::file_failure("certificate", files.certificate, complaint);
+  }
+
+  /// Returns why peers would refuse `next`; empty if it may replace `current`.
+  [[nodiscard]] std::string complaint_about(const tls_context& next) const {
+    if (auto why = next.complaint_about_dates(); !why.empty())
+      return why;
+    if (auto why = next.complaint_about_accepting(); accepts && !why.empty())
+      return why;
+    for (const auto& kept : names)
+      if (const auto name = kept.lock(); name && name->is_in(current) && !name->is_in(next))
+        return "is not for " + name->own + ", the name of this node; add it as a DNS name";
+    // Clients may have their own authority, which only the nodes trust.
+    if (!current.complaint_about_issuer(side::opener, X509_V_FLAG_NO_CHECK_TIME).empty())
+      return {};
+    auto why = next.complaint_about_issuer(side::opener);
+    if (accepts && why.empty())
+      why = next.complaint_about_issuer(side::acceptor);
+    if (why.empty())
+      return {};
+    return "has no valid chain to an authority in " + files.authority + " (" + why
+           + "); add a new authority to that file on all nodes first";
   }
 
   const tls_files files;
   const std::unique_ptr<detail::file_changes> changes;
   std::mutex of_reload;
-  std::weak_ptr<void> watch; ///< guarded by `of_reload`
-  bool accepts = false;      ///< guarded by `of_reload`
+  std::weak_ptr<void> watch;                   ///< guarded by `of_reload`
+  bool accepts = false;                        ///< guarded by `of_reload`
+  std::vector<std::weak_ptr<node_name>> names; ///< guarded by `of_reload`
   std::mutex of_current;
-  tls_context current;
+  tls_context current; ///< a change needs both mutexes
 };
 
 UNDERSTUDY_SEAM expected<credentials> credentials::load(tls_files files) {
@@ -48,28 +83,41 @@ UNDERSTUDY_SEAM tls_context credentials::current() const {
   return shared_->current;
 }
 
+UNDERSTUDY_SEAM std::vector<certificate_dates> credentials::dates() const {
+  auto all = current().dates();
+  all.front().renewal_is_refused = !shared_->changes->refusal().empty();
+  return all;
+}
+
 UNDERSTUDY_SEAM expected<void> credentials::reload() const {
   // One call at a time, so that the files that were read last are in use.
   const std::lock_guard reloading{shared_->of_reload};
   shared_->changes->note_reading();
-  auto next = tls_context::load(shared_->files);
-  if (!next)
-    return tl::unexpected<failure>{std::move(next.error())};
-  if (next->has_expired())
-    return detail::file_failure("certificate", shared_->files.certificate, "has expired; renew it");
-  if (shared_->accepts)
-    if (auto good = shared_->check_accepting(*next); !good)
-      return good;
-  const std::lock_guard lock{shared_->of_current};
-  shared_->current = std::move(*next);
-  return {};
+  auto done = tls_context::load(shared_->files).and_then([&](tls_context next) {
+    return shared_->outcome_of(shared_->complaint_about(next)).map([&] {
+      const std::lock_guard lock{shared_->of_current};
+      shared_->current = std::move(next);
+    });
+  });
+  shared_->changes->note_outcome(done);
+  return done;
 }
 
 UNDERSTUDY_SEAM expected<void> credentials::accept_connections() const {
   const std::lock_guard reloading{shared_->of_reload};
-  auto good = shared_->check_accepting(current());
+  auto good = shared_->outcome_of(current().complaint_about_accepting());
   shared_->accepts = shared_->accepts || good;
   return good;
+}
+
+UNDERSTUDY_SEAM std::shared_ptr<void> credentials::keep_name(std::string name,
+                                                             std::string cluster_name) const {
+  auto kept = std::make_shared<shared::node_name>(
+      shared::node_name{std::move(name), std::move(cluster_name)});
+  const std::lock_guard reloading{shared_->of_reload};
+  std::erase_if(shared_->names, [](const auto& one) { return one.expired(); });
+  shared_->names.push_back(kept);
+  return kept;
 }
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<void>>
@@ -78,8 +126,7 @@ credentials::follow_files(std::function<void(const expected<void>&)> report) con
   if (auto running = shared_->watch.lock())
     return running;
   const auto look = [self = *this, report = std::move(report)] {
-    if (self.shared_->changes->are_renewed())
-      report(self.reload());
+    self.shared_->changes->follow([&] { return self.reload(); }, report);
   };
   return detail::start_file_watch(look).map([&](std::jthread thread) {
     std::shared_ptr<void> running = std::make_shared<std::jthread>(std::move(thread));

@@ -43,8 +43,35 @@ public:
     return seen_ == before && seen_ != read_;
   }
 
+  /// Call it after the files are read.
+  void note_outcome(const expected<void>& done) {
+    const std::lock_guard lock{mutex_};
+    refusal_ = done ? std::string{} : done.error().detail;
+  }
+
+  /// Returns why the last reading has failed; empty if it has succeeded.
+  [[nodiscard]] std::string refusal() {
+    const std::lock_guard lock{mutex_};
+    return refusal_;
+  }
+
+  /// Calls `load` for renewed files, and passes its result to `report`. It also retries refused
+  /// files, because a certificate may have become valid. Then it reports only a new result.
+  template <class Load, class Report> void follow(const Load& load, const Report& report) {
+    if (are_renewed())
+      report(load());
+    else if (const auto before = refusal(); !before.empty() && are_unchanged())
+      if (const auto done = load(); done || done.error().detail != before)
+        report(done);
+  }
+
 private:
   using version = std::tuple<::dev_t, ::ino_t, ::off_t, ::time_t, long>;
+
+  [[nodiscard]] bool are_unchanged() {
+    const std::lock_guard lock{mutex_};
+    return seen_ == read_;
+  }
 
   [[nodiscard]] std::vector<version> look() const {
     std::vector<version> all;
@@ -61,6 +88,7 @@ private:
   std::mutex mutex_;
   std::vector<version> read_;
   std::vector<version> seen_;
+  std::string refusal_;
 };
 
 /// Calls `look` once a second in a new thread, where it may wait for the disk.

@@ -29,6 +29,7 @@ using ssl_ptr = std::unique_ptr<SSL, freed_with<SSL_free>>;
 using bio_ptr = std::unique_ptr<BIO, freed_with<BIO_free>>;
 using key_ptr = std::unique_ptr<EVP_PKEY, freed_with<EVP_PKEY_free>>;
 using certificate_ptr = std::unique_ptr<X509, freed_with<X509_free>>;
+using verifier_ptr = std::unique_ptr<X509_STORE_CTX, freed_with<X509_STORE_CTX_free>>;
 using names_ptr = std::unique_ptr<GENERAL_NAMES, freed_with<GENERAL_NAMES_free>>;
 using mac_ptr = std::unique_ptr<EVP_MAC, freed_with<EVP_MAC_free>>;
 using mac_context_ptr = std::unique_ptr<EVP_MAC_CTX, freed_with<EVP_MAC_CTX_free>>;

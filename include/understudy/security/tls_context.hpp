@@ -144,8 +144,7 @@ public:
   /// - if the certificate is only for servers, because every process opens connections
   /// - if the authority file contains no authority
   ///
-  /// Dates are checked only by the peer, when a session begins. A node can thus start without a
-  /// correct clock.
+  /// It ignores the dates, so that a node can start without a correct clock.
   [[nodiscard]] static expected<tls_context> load(const tls_files& files) {
     auto made = load_own(files, side::opener);
     if (!made)
@@ -184,6 +183,32 @@ public:
   /// Returns true if the certificate has expired.
   [[nodiscard]] bool has_expired() const {
     return X509_cmp_current_time(X509_get0_notAfter(&own())) < 0;
+  }
+
+  /// Returns why the certificate is invalid at this time; empty if it is valid.
+  [[nodiscard]] std::string complaint_about_dates() const {
+    if (X509_cmp_current_time(X509_get0_notBefore(&own())) > 0)
+      return "is not valid yet; wait, or correct the clock";
+    return has_expired() ? "has expired; renew it" : "";
+  }
+
+  /// Returns why a peer with the same authorities refuses this process on the side `as`; empty if
+  /// the peer accepts it. `flags` are those of OpenSSL's verification.
+  [[nodiscard]] std::string complaint_about_issuer(side as, unsigned long flags = 0) const {
+    const detail::clean_errors scope;
+    STACK_OF(X509)* chain = nullptr;
+    SSL_CTX_get0_chain_certs(native(), &chain);
+    const detail::verifier_ptr peer{X509_STORE_CTX_new()};
+    if (!peer
+        || X509_STORE_CTX_init(peer.get(), SSL_CTX_get_cert_store(native()), &own(), chain) != 1)
+      return detail::error_text("out of memory");
+    X509_STORE_CTX_set_default(peer.get(), as == side::opener ? "ssl_client" : "ssl_server");
+    X509_STORE_CTX_set_flags(peer.get(), flags);
+    X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(peer.get()),
+                                     SSL_CTX_get_security_level(native()));
+    if (X509_verify_cert(peer.get()) == 1)
+      return {};
+    return X509_verify_cert_error_string(X509_STORE_CTX_get_error(peer.get()));
   }
 
   /// Returns for each use the dates of the certificate that expires first.

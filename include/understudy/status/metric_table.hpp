@@ -129,6 +129,10 @@ template <class Field> [[nodiscard]] samples by_resource(status s, Field resourc
   return seconds{of.not_after - now} / std::chrono::days{1};
 }
 
+[[nodiscard]] inline double refused_renewal(const certificate_dates& of, std::chrono::sys_seconds) {
+  return of.renewal_is_refused ? 1 : 0;
+}
+
 template <class Measure> [[nodiscard]] samples by_certificate(status s, Measure measure) {
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   samples all;
@@ -352,6 +356,9 @@ struct table {
       {"understudy_certificate_days_left{use}", gauge, "days",
        "time until a certificate expires; negative if it has expired",
        [](status s) -> samples { return by_certificate(s, days_left); }},
+      {"understudy_certificate_renewal_refused{use}", gauge, "",
+       "1 while the node keeps a certificate, because it has refused the new files",
+       [](status s) -> samples { return by_certificate(s, refused_renewal); }},
   };
 };
 
