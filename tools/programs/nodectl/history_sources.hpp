@@ -22,7 +22,7 @@ history_sources(const std::vector<std::string>& addresses, admin_client& nodes) 
   // The timeout is short, because the other nodes lose history meanwhile.
   const request empty_page{.method = "GET",
                            .path = "/admin/data/history",
-                           .query = {{"to", "0"}},
+                           .query = {{"to", "1"}},
                            .timeout = std::chrono::seconds{2}};
   std::multimap<std::uint64_t, std::string> all;
   for (const auto& at : addresses) {
