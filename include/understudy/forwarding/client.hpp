@@ -182,6 +182,7 @@ public:
   }
 
   [[nodiscard]] member_id node() const { return current_; } ///< the current target of calls
+  [[nodiscard]] cluster_id cluster() const { return known_.cluster(); }
   [[nodiscard]] session_id session() const { return calls_.window().session(); }
   [[nodiscard]] std::size_t open_calls() const { return calls_.size(); }
   [[nodiscard]] call_space space() const { return calls_.space(); }

@@ -93,6 +93,7 @@ inline void report(const forwarder& from, status_board& board) {
 inline void report(const client& from, status_board& board) {
   board.update([&](status_notes& notes) {
     notes.source = from.node();
+    notes.called_cluster = from.cluster();
     notes.open_calls = from.open_calls();
     notes.retries = from.retries();
   });

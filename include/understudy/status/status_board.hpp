@@ -91,6 +91,7 @@ struct status_notes {
   std::string lost_files = {};
   std::map<const void*, std::vector<std::string>> host_remarks = {};
   bool host_has_one_version = false; ///< the version of the kinds is that of the service
+  cluster_id called_cluster = {};    ///< of a client
 };
 
 namespace detail {
@@ -217,6 +218,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.copies = core.leads ? core.copies : 0;
   s.sessions = notes.sessions;
   s.source = notes.source;
+  s.cluster = notes.called_cluster;
   s.pulls = notes.pulls;
   s.open_calls = notes.open_calls;
   s.retries = notes.retries;
