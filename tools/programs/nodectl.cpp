@@ -3,6 +3,7 @@
 // Sends admin requests, reads and writes to nodes and services, for operators and scripts.
 // docs/reference/admin.md is the manual.
 
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/http/token_file.hpp>
 
 #include "nodectl/commands.hpp"
@@ -60,6 +61,7 @@ exit_code run(const options& told) {
 
 int main(int argc, char** argv) {
   using namespace nodectl;
+  understudy::detail::fill_standard_streams();
   std::ios::sync_with_stdio(false); // otherwise a read error looks like the end of the input
   const auto line = read_command_line(argc, argv);
   if (line.over) {

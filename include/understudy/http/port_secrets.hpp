@@ -13,6 +13,7 @@
 #include <openssl/crypto.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -39,18 +40,23 @@ public:
   [[nodiscard]] expected<void> load() {
     const std::lock_guard loading{of_load_}; // the files that were read last must be in use
     changes_.note_reading();
+    const auto renewal = load_certificate();
+    renewal_is_refused_ = !renewal;
     expected<void> all;
     for (const auto& one : {load_tokens(from_.read_token_file, read_tokens_),
-                            load_tokens(from_.token_file, full_tokens_), load_certificate()})
+                            load_tokens(from_.token_file, full_tokens_), renewal})
       if (all)
         all = one;
       else if (!one)
         all.error().detail += "; " + one.error().detail;
+    changes_.note_outcome(all);
     return all;
   }
 
-  /// Returns true if `load` is due: see `file_changes`.
-  [[nodiscard]] bool are_renewed() { return changes_.are_renewed(); }
+  /// Calls `load` if it is due, as `file_changes::follow` does.
+  template <class Report> void follow(const Report& report) {
+    changes_.follow([this] { return load(); }, report);
+  }
 
   [[nodiscard]] const port_options& options() const { return from_; }
   [[nodiscard]] bool demands_tls() const { return !from_.certificate.empty(); }
@@ -65,10 +71,10 @@ public:
 
   /// Adds the dates of the port's certificate that expires first, if the port has TLS.
   void add_dates(std::string_view use, std::vector<understudy::certificate_dates>& to) const {
-    if (const auto now = certificate())
-      to.emplace_back(std::ranges::min(now->dates(), {}, &understudy::certificate_dates::not_after))
-          .use
-          = use;
+    if (const auto now = certificate()) {
+      const auto first = std::ranges::min(now->dates(), {}, &certificate_dates::not_after);
+      to.push_back({use, first.not_before, first.not_after, renewal_is_refused_});
+    }
   }
 
   /// Returns the right of a token. A token that is in both files only reads.
@@ -101,9 +107,9 @@ private:
     if (!next)
       return tl::unexpected{std::move(next.error())};
     const std::lock_guard lock{mutex_};
-    if (certificate_ && next->has_expired()) // a node can start without a correct clock
-      return security::detail::file_failure("certificate", from_.certificate,
-                                            "has expired; renew it");
+    // A node can start without a correct clock.
+    if (const auto why = next->complaint_about_dates(); certificate_ && !why.empty())
+      return security::detail::file_failure("certificate", from_.certificate, why);
     certificate_ = std::make_shared<const tls_context>(std::move(*next));
     return {};
   }
@@ -116,6 +122,7 @@ private:
   std::shared_ptr<const tls_context> certificate_;
   std::vector<std::string> read_tokens_;
   std::vector<std::string> full_tokens_;
+  std::atomic<bool> renewal_is_refused_ = false;
 };
 
 } // namespace understudy::web

@@ -91,9 +91,15 @@ struct admin_port::parts {
   }
 
   void reload(bool only_renewed) {
-    for (const auto& [name, port] : {std::pair{"http", &probes}, {"admin", &admin}})
-      if (port->secrets.has_files() && (!only_renewed || port->secrets.are_renewed()))
-        log_reload(options.log, "port_reloaded", name, port->secrets.load());
+    for (const auto& [name, port] : {std::pair{"http", &probes}, {"admin", &admin}}) {
+      const auto report = [this, of = name](const expected<void>& done) {
+        log_reload(options.log, "port_reloaded", of, done);
+      };
+      if (only_renewed)
+        port->secrets.follow(report);
+      else if (port->secrets.has_files())
+        report(port->secrets.load());
+    }
   }
 
   [[nodiscard]] expected<void> follow_files() {

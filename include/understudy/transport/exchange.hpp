@@ -133,7 +133,7 @@ private:
                      .begin_polling(parts_.poll_limit);
     if (parts_.certificates)
       shared_->board.update([&](status_notes& notes) {
-        notes.certificates = [in_use = *parts_.certificates] { return in_use.current().dates(); };
+        notes.certificates = [in_use = *parts_.certificates] { return in_use.dates(); };
       });
     if (parts_.doorman)
       self_->add_doorman(std::exchange(parts_.doorman, nullptr));

@@ -6,6 +6,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/file_budget.hpp>
+#include <understudy/observe/events.hpp>
 #include <understudy/protocol/endpoint.hpp>
 #include <understudy/protocol/introduction.hpp>
 #include <understudy/protocol/start_report.hpp>
@@ -22,7 +23,6 @@
 #include <caf/io/middleman.hpp>
 #include <caf/io/network/multiplexer.hpp>
 
-#include <cstdio>
 #include <memory>
 #include <string>
 #include <utility>
@@ -54,10 +54,15 @@ namespace detail {
         protocol::detail::is_certificate_of(wish.new_name, names, {}) ? errc::not_trusted
                                                                       : errc::invalid_option,
         "the certificate is not for " + wish.name + ", the name of this node in the roster");
+  const auto name = wish.is_client ? nullptr : o.certificates->keep_name(wish.name, o.cluster_name);
   // Several nodes can share the certificates, so the reports may outlast the log of this node.
-  return o.certificates->follow_files([](const expected<void>& done) {
+  const auto watch = o.certificates->follow_files([](const expected<void>& done) {
     if (!done)
-      std::fprintf(stderr, "understudy: not reloaded: %s\n", done.error().detail.c_str());
+      log_to_stderr("understudy: not reloaded: " + done.error().detail);
+  });
+  using hold = std::shared_ptr<void>;
+  return watch.map([&](const hold& files) -> hold {
+    return std::make_shared<std::pair<hold, hold>>(name, files);
   });
 }
 
