@@ -686,4 +686,32 @@ TEST_CASE("only session queries avoid a node that lacks a committed entry") {
   CHECK(s.sent().first == a);
 }
 
+TEST_CASE("a watcher learns of a lost history after one wait for each silent member") {
+  fixture s;
+  s.call(1, wire::as_query({}));
+  s.answer(a, s.sent().second.at(0).id, fail(errc::history_lost));
+  for (const auto silent : {b, c}) {
+    CHECK(s.sent().first == silent);
+    s.pass(600ms);
+  }
+  s.answer(a, s.sent().second.at(0).id, fail(errc::history_lost));
+  const auto told = s.told();
+  REQUIRE(told.size() == 1);
+  CHECK(code_of(told[0]) == errc::history_lost);
+}
+
+TEST_CASE("after slow replies, a client repeats a lost request for a session after 4 s") {
+  fixture s;
+  s.call(1, query{});
+  s.now += 3s;
+  s.answer(a, s.sent().second.at(0).id, reply{});
+  s.call(2);
+  CHECK(s.sent().first == a);
+  s.pass(3900ms);
+  CHECK(s.it.retries() == 0);
+  s.pass(200ms);
+  s.open(50);
+  CHECK(s.it.session() == session_id{50});
+}
+
 } // namespace forwarding_client_test

@@ -159,7 +159,7 @@ std::map<errc, int> run(std::uint64_t seed, bool with_eviction, reconcile_counte
   rough = false;
   cluster.calm();
   cluster.elect(any_node());
-  cluster.run_for(9s); // a lost attempt ends after at most 16 times `attempt_timeout`
+  cluster.run_for(5s); // all delayed messages arrive
 
   const auto before = all.check();
   for (int i = 0; i < 50; ++i)

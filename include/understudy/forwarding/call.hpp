@@ -40,7 +40,7 @@ struct call {
   instant sent_at = {};         ///< time of the last attempt
   std::size_t weight_bytes = 0; ///< counts towards `bytes_max`
   std::uint32_t attempts = 0;   ///< consecutive attempts at the same node
-  std::uint32_t misses = 0;     ///< nodes that lacked the entries for this session query
+  std::uint32_t misses = 0;     ///< nodes that were silent or lacked the entries for this query
   call_phase phase = call_phase::held;
   bool last_hop = false; ///< forwarded by another node, so it is never forwarded again (C5)
   bool relayed = false;  ///< made by a member that cannot reach the leader

@@ -485,11 +485,13 @@ private:
     return result || result.error().code == errc::rejected;
   }
 
-  /// Returns the time of the next attempt, which follows the measured replies.
+  /// Returns the time of the next attempt, which follows the measured replies. All commands wait
+  /// for a lost `open_session`, and its copy is small, so it has a lower limit.
   [[nodiscard]] interval attempt_time(const call& c, instant now) const {
     const auto doublings = c.attempts + (line_.is_jammed() ? 1 : 0);
+    const auto most = flow_.attempt_max() / (std::holds_alternative<open_session>(c.body) ? 2 : 1);
     return std::max({first_attempt_ * (1 << std::min<std::uint32_t>(doublings, 3)),
-                     std::min(4 * progress_.slowest(now), flow_.attempt_max()),
+                     std::min(4 * progress_.slowest(now), most),
                      byte_time * static_cast<std::int64_t>(c.weight_bytes)});
   }
 

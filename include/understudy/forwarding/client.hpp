@@ -259,8 +259,9 @@ private:
   /// Takes an attempt without a reply in time, and leaves its node if that has failed.
   void take_silence(call& c, instant now) {
     const bool stays_silent = note_missed(c.at, c.sent_at, now);
-    if (waits_for_entry(c)) {
+    if (waits_for_entry(c) || c.misses > 0) // a watcher's search waits for each member only once
       ++c.misses;
+    if (waits_for_entry(c)) {
       if (stays_silent)
         leave(c.at, now);
     } else if (c.at == current_
