@@ -59,7 +59,8 @@ public:
 
   void execute() {
     take_steps({&random_deployment::crash_in_turn, &random_deployment::roll_back,
-                &random_deployment::pause_successors, &random_deployment::pause_successors});
+                &random_deployment::pause_successors, &random_deployment::pause_successors,
+                &random_deployment::stop_after_crashes});
     end();
   }
 
@@ -175,6 +176,16 @@ private:
     const names one{some_nodes().front()};
     if (can_lose(one))
       kill(one);
+  }
+
+  /// Kills as many nodes as the majority allows, and then stops a further node. Without listeners,
+  /// only the stop can take the seats of the dead voters in time.
+  void stop_after_crashes() {
+    auto victims = some_nodes();
+    while (!victims.empty() && !can_lose(victims))
+      victims.pop_back();
+    kill(victims);
+    remove({some_nodes().front()});
   }
 
   /// Kills nodes one by one, each as soon as the successor of the previous one is ready. A new

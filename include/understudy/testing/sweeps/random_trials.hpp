@@ -59,12 +59,13 @@ public:
     return core;
   }
 
-  /// Returns the members that reach the leader only through a follower in `core`.
+  /// Returns the members that reach the leader only through a follower in `core`. Leaves out
+  /// memory nodes that share a name, because they count as replaced before they find a relay.
   [[nodiscard]] std::vector<member_id> relayed_by(const std::vector<member_id>& core) {
     auto found = run_.nodes();
     const auto leader = run_.leader();
     std::erase_if(found, [&](member_id id) {
-      return id == leader || is_linked(id, leader)
+      return id == leader || is_linked(id, leader) || (!run_.keeps_log(id) && run_.has_namesake(id))
              || std::ranges::none_of(core,
                                      [&](member_id via) { return can_relay(id, via, leader); });
     });
