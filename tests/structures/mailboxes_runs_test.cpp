@@ -261,7 +261,7 @@ private:
   }
 
   void request(mail_process& from) {
-    const test_message what{senders_.at(&from), ++last_number_, fails(0.01)};
+    const test_message what{senders_.at(&from), ++last_number_, fails(0.04)};
     const bool wants_answer = random().chance(0.7);
     from.sender.add(any_letter(what), wants_answer, from.now() + random().between(50ms, 4s),
                     [=, this](const expected<bytes>& got) {
