@@ -15,6 +15,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
+#include <future>
 #include <locale>
 #include <string>
 #include <thread>
@@ -46,13 +47,11 @@ void become_daemon() {
     ::close(stream);
 }
 
-/// Sends signals to all threads, as a profiler does.
-void interrupt_threads(const std::stop_token& stop) {
-  while (!stop.stop_requested()) {
+/// Sends signals to all threads until the service has ended, as a profiler does.
+void interrupt_threads(const std::future<void>& ended) {
+  while (ended.wait_for(std::chrono::milliseconds{5}) == std::future_status::timeout)
     for (const auto& thread : std::filesystem::directory_iterator{"/proc/self/task"})
       ::tgkill(::getpid(), std::stoi(thread.path().filename()), SIGUSR1);
-    std::this_thread::sleep_for(std::chrono::milliseconds{5});
-  }
 }
 
 } // namespace
@@ -68,7 +67,9 @@ int main(int argc, char** argv) {
     return 2;
   config.share_work();
   caf::actor_system system{config};
-  const std::jthread profiler{interrupt_threads};
+  std::jthread profiler;
+  std::promise<void> running; // its destructor ends the profiler
+  profiler = std::jthread{interrupt_threads, running.get_future()};
 
   std::atomic<bool> stops = false;
   const auto add_routes = [&](understudy::service<scale>& here) {
