@@ -74,6 +74,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
   [[nodiscard]] bool accepts_types() const;
   [[nodiscard]] contact address() const;
   [[nodiscard]] node_status status() const;
+  [[nodiscard]] cluster_id called_cluster() const; ///< empty, except for a client
   [[nodiscard]] expected<node_status>
   wait_until(const std::function<bool(const node_status&)>& condition, interval limit) const;
 

@@ -162,6 +162,10 @@ UNDERSTUDY_SEAM node_status node_body::status() const {
   return shared->board.read();
 }
 
+UNDERSTUDY_SEAM cluster_id node_body::called_cluster() const {
+  return shared->board.called_cluster();
+}
+
 UNDERSTUDY_SEAM expected<node_status>
 node_body::wait_until(const std::function<bool(const node_status&)>& condition,
                       interval limit) const {

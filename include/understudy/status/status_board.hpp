@@ -218,7 +218,6 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.copies = core.leads ? core.copies : 0;
   s.sessions = notes.sessions;
   s.source = notes.source;
-  s.cluster = notes.called_cluster;
   s.pulls = notes.pulls;
   s.open_calls = notes.open_calls;
   s.retries = notes.retries;
@@ -306,6 +305,12 @@ public:
   [[nodiscard]] std::pair<confirmed_state, log_index> confirmed() const {
     const std::lock_guard lock{mutex_};
     return {notes_.core.confirmed, notes_.core.led_from};
+  }
+
+  /// The status lacks this id, because a client's connections would then refuse a new cluster.
+  [[nodiscard]] cluster_id called_cluster() const {
+    const std::lock_guard lock{mutex_};
+    return notes_.called_cluster;
   }
 
   [[nodiscard]] node_status read() const {

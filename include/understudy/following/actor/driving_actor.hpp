@@ -104,7 +104,7 @@ private:
 
   [[nodiscard]] cluster_id called_cluster() const override {
     const auto body = body_.lock();
-    return body && !body->lives ? body->status().cluster : cluster_id{};
+    return body ? body->called_cluster() : cluster_id{};
   }
 
   std::weak_ptr<const node_body> body_;
