@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 8d3312993de1cfd75497a7a5914b70657b0cc56a) # 0.7.0
+  GIT_TAG 0cb24cd4d415b9b0c4e6961b7eecf71928d34294)
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
