@@ -9,6 +9,7 @@
 #include "support/logged_process.hpp"
 #include "support/scratch.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <future>
@@ -205,6 +206,11 @@ struct updating : test_support::scratch, calling {
     }
     for (const auto& one : old)
       REQUIRE(one.wait_until([](const node_status& is) { return is.ready; }, patience));
+    // A node can be ready before the roster has the versions of its new build.
+    const auto is_updated = [](const member_status& one) { return one.protocol_version >= 9; };
+    REQUIRE(old[0].wait_until(
+        [&](const node_status& is) { return std::ranges::all_of(is.members, is_updated); },
+        patience));
   }
 
   std::vector<node<archive_room>> old;

@@ -350,6 +350,8 @@ TEST_CASE_FIXTURE(updating,
   SUBCASE("after a host has served in version 1") {
     CHECK(fails_with(write("new", "!"), errc::outcome_unknown, "a timer needs version 2"));
   }
+  REQUIRE(old.wait_until([](const auto& is) { return is.members.at(0).machine_version >= 2; },
+                         patience));
   REQUIRE(got(old.use_machine_version(2)));
   REQUIRE(eventually([&] { return usage().delayed == 2; }));
   const auto aside = got(old.query(mailboxes::list_aside{})).value();
