@@ -158,7 +158,7 @@ void open_door(const wait_terms& how, std::uint64_t) {
 void push_jobs(const wait_terms& how, std::uint64_t count) {
   std::vector<std::future<expected<queue<>::push::reply>>> all;
   while (all.size() < count)
-    all.push_back(how.at.member<jobs>().submit(queue<>::push{"mail"}));
+    all.push_back(how.at.member<jobs>().submit(queue<>::push{"mail"}, 10min));
   CHECK(std::ranges::all_of(all, [](auto& one) { return got(std::move(one)).has_value(); }));
 }
 
