@@ -26,6 +26,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <optional>
@@ -167,18 +168,22 @@ private:
     const bool ends = one.ended.code != errc::none;
     const bool has_moved = batch && !(ends && has_events) && advance(one, batch->through);
     const auto* doubt = log_.doubt_at(now);
+    event_batch next;
     if (ends) {
-      hand_over(one, {.ended = one.ended}, now);
+      next.ended = one.ended;
+      hand_over(one, std::move(next), now);
       remove(one.id);
     } else if (!has_events && doubt && doubt->is_interruption()
                && one.interrupted_at != doubt->since) {
       one.interrupted_at = doubt->since;
-      hand_over(
-          one, {.interrupted = {doubt->why.code, doubt->why.detail + ", so it receives no events"}},
-          now);
+      next.interrupted = doubt->why;
+      next.interrupted.detail += ", so it receives no events";
+      hand_over(one, std::move(next), now);
     } else if (batch && (has_events || !one.has_begun || now >= one.reports_at)) {
       one.has_begun = true;
-      hand_over(one, {.events = std::move(batch->events), .places = std::move(batch->places)}, now);
+      next.events = std::move(batch->events);
+      next.places = std::move(batch->places);
+      hand_over(one, std::move(next), now);
     } else if (has_moved) {
       queued_.push_back(one.id);
     } else {
@@ -320,7 +325,7 @@ private:
 
   /// `page` has the first events after the position of the poll, or is null.
   void on_change(const std::string& name, topic& of, const topic_page<bytes>* page) {
-    queued_.insert(queued_.end(), of.members.begin(), of.members.end());
+    std::ranges::copy(of.members, std::back_inserter(queued_));
     if (!of.is_current)
       return;
     catch_up(of);
@@ -338,7 +343,7 @@ private:
 
   void on_interruption() {
     for (const auto& [name, of] : topics_)
-      queued_.insert(queued_.end(), of.members.begin(), of.members.end());
+      std::ranges::copy(of.members, std::back_inserter(queued_));
   }
 
   // -- reads --------------------------------------------------------------------------------------

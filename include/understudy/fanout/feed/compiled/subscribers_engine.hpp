@@ -43,7 +43,7 @@ struct callback_subscriber {
   std::function<void(event_batch)> callback;
 
   /// Returns true if the subscription continues. After an exception it would have a gap.
-  bool call(event_batch batch) const {
+  bool call(event_batch&& batch) const {
     const bool is_last = batch.ended.code != errc::none;
     const auto thrown = thrown_by([&] { callback(std::move(batch)); });
     if (thrown)
@@ -81,7 +81,7 @@ UNDERSTUDY_SEAM void subscribe_callback(subscription_order what, executor on,
                                         const std::stop_token& stop) {
   const auto to = std::make_shared<callback_subscriber>(
       callback_subscriber{what.feed, std::move(on), std::move(callback)});
-  what.terms.take = [to, decode = what.decode](event_batch batch) {
+  what.terms.take = [to, decode = what.decode](event_batch&& batch) {
     decode_batch(batch, decode);
     if (!to->on)
       return to->call(std::move(batch));
