@@ -57,6 +57,19 @@ TEST_CASE("a long round trip opens the window within two rounds") {
   CHECK(it.play(2) >= 1'024);
 }
 
+TEST_CASE("at a long round trip, cheap bytes grow fourfold in each round") {
+  receiver it{.base = 80ms, .cost = 1ms, .item_bytes = 500'000};
+  CHECK(it.play(4) >= 32);
+}
+
+TEST_CASE("at a long round trip, no round of large items exceeds the backlog while they grow") {
+  for (const interval cost : {1ms, 5ms, 20ms, 70ms}) {
+    receiver it{.base = 80ms, .cost = cost, .item_bytes = 500'000};
+    for (int i = 0; i < 6; ++i) // the base contains one item, and the last item may be too large
+      CHECK(cost * (static_cast<int>(it.play(1)) - 2) <= backlog);
+  }
+}
+
 TEST_CASE("a delay that less work does not shorten becomes the base") {
   for (const interval base : {80ms, 200ms}) {
     receiver it{.cost = 100us};

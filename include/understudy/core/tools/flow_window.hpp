@@ -110,11 +110,11 @@ public:
     if (took > base + backlog)
       shrink(ended.size, took, base + backlog);
     else
-      grow(ended.size, took, base + backlog);
+      grow(ended.size, took, base, base + backlog);
     known_.before_recent = std::exchange(known_.recent, took);
     known_.last = took;
     known_.measured_at = now;
-    known_.last_items = ended.size.items;
+    known_.last_size = ended.size;
   }
 
   /// Forgets all measurements, because the items go to another receiver.
@@ -142,7 +142,7 @@ private:
     interval recent{0}; ///< `last`, until the window has been idle
     interval before_recent{0};
     instant measured_at = {};
-    std::size_t last_items = 0;
+    load last_size = {};
     int late = 0; ///< rounds in a row
   };
 
@@ -176,15 +176,21 @@ private:
     bytes = std::min(bytes, std::max(least.bytes, scaled(size.bytes, by)));
   }
 
-  /// With a long base, a share of the time allows only small steps. So the number also grows by the
-  /// cost of the items that the previous round lacked.
-  void grow(load size, interval took, interval aim) {
+  /// With a long base, a share of the time allows only small steps. So the limits also grow by the
+  /// cost of the load that the previous round lacked. Too many bytes would delay the heartbeats, so
+  /// their cost is all time beyond the base.
+  void grow(load size, interval took, interval base, interval aim) {
     known_.late = 0;
     auto& [items, bytes] = known_.limit;
-    if (size.items >= items && size.items > 3 * known_.last_items / 2)
-      items = size.items
-              + scaled(size.items - known_.last_items,
-                       ratio(aim - took, std::max(took - known_.last, aim / 32)));
+    const auto last = known_.last_size;
+    const auto extended = [&](std::size_t amount, std::size_t before, interval cost) {
+      return amount + scaled(amount - before, ratio(aim - took, std::max(cost, aim / 32)));
+    };
+    if (size.items >= items && size.items > 3 * last.items / 2)
+      items = extended(size.items, last.items, took - known_.last);
+    if (last.bytes > 0 && size.bytes > last.bytes)
+      bytes = std::max(bytes, std::min(extended(size.bytes, last.bytes, took - base),
+                                       scaled(size.bytes, growth_max)));
     const auto by = std::min(ratio(aim, took), growth_max);
     items = std::max(items, scaled(size.items, by) + 1);
     bytes = std::max(bytes, scaled(size.bytes, by));
