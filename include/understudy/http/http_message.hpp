@@ -6,6 +6,8 @@
 ///
 /// An API takes a request and a callback for its response. So tests can call it without a server.
 
+#include <understudy/core/tools/plain_text.hpp>
+
 #include <algorithm>
 #include <chrono>
 #include <functional>
@@ -19,8 +21,7 @@ namespace understudy::web {
 
 /// Returns true if two header names are equal, ignoring case.
 [[nodiscard]] inline bool same_header(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  return std::ranges::equal(a, b, {}, lower, lower);
+  return understudy::detail::equal_ignoring_case(a, b);
 }
 
 using name_value = std::pair<std::string, std::string>;

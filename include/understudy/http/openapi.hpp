@@ -4,6 +4,7 @@
 /// \file
 /// Describes a table of routes as an OpenAPI 3.0 document.
 
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/body_types.hpp>
 #include <understudy/http/common_headers.hpp>
 #include <understudy/http/error_answer.hpp>
@@ -115,7 +116,7 @@ template <class Route> [[nodiscard]] json parameters_of(const Route& route) {
 [[nodiscard]] inline std::string in_lower_case(std::string_view text) {
   std::string lower;
   for (const char c : text)
-    lower += is_upper(c) ? static_cast<char>(c - 'A' + 'a') : c;
+    lower += understudy::detail::ascii_lower(c);
   return lower;
 }
 

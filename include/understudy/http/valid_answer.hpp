@@ -5,6 +5,7 @@
 /// Makes any response of an application one valid HTTP message (RFC 9110 and 9112).
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 
@@ -18,7 +19,7 @@ namespace understudy::web::detail {
 
 [[nodiscard]] inline bool is_header_name(std::string_view name) {
   return !name.empty() && std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
+    return understudy::detail::is_ascii_letter_or_digit(c)
            || std::string_view{"-!#$%&'*+.^_`|~"}.find(c) != std::string_view::npos;
   });
 }

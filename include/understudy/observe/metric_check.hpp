@@ -5,6 +5,7 @@
 /// Validates metrics, because Prometheus discards a whole scrape that has one malformed line.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/observe/metric.hpp>
 
 #include <algorithm>
@@ -20,9 +21,8 @@ namespace understudy {
 namespace detail::metric_check {
 
 [[nodiscard]] inline bool is_name(std::string_view text) {
-  const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
-  return !text.empty() && is_letter(text.front()) && std::ranges::all_of(text, [&](char c) {
-    return is_letter(c) || (c >= '0' && c <= '9') || c == '_';
+  return !text.empty() && is_ascii_letter(text.front()) && std::ranges::all_of(text, [](char c) {
+    return is_ascii_letter_or_digit(c) || c == '_';
   });
 }
 

@@ -4,6 +4,7 @@
 /// \file
 /// Reads and compares the names in certificates.
 
+#include <understudy/core/tools/plain_text.hpp>
 #include <understudy/security/openssl.hpp>
 
 #include <algorithm>
@@ -17,8 +18,7 @@ namespace understudy::security {
 /// Returns true if two DNS names are equal, ignoring case (RFC 4343). A `*` in a certificate is not
 /// a wildcard, because a node has exactly one name.
 [[nodiscard]] inline bool is_same_name(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  return std::ranges::equal(a, b, {}, lower, lower);
+  return understudy::detail::equal_ignoring_case(a, b);
 }
 
 namespace detail {

@@ -4,9 +4,11 @@
 /// \file
 /// Classifies and prints text by the rules of ASCII, whatever locale the application has set.
 
+#include <algorithm>
 #include <locale>
 #include <sstream>
 #include <string>
+#include <string_view>
 
 namespace understudy::detail {
 
@@ -20,6 +22,10 @@ namespace understudy::detail {
 
 [[nodiscard]] constexpr bool is_ascii_letter_or_digit(char c) {
   return is_ascii_letter(c) || (c >= '0' && c <= '9');
+}
+
+[[nodiscard]] constexpr bool equal_ignoring_case(std::string_view a, std::string_view b) {
+  return std::ranges::equal(a, b, {}, ascii_lower, ascii_lower);
 }
 
 /// Returns the text that `operator<<` writes for `value`.
