@@ -24,11 +24,6 @@ TEST_CASE("a port renews its certificate and its token independently, and keeps 
     const auto done = secrets.load();
     return done ? std::string{} : done.error().detail;
   };
-  const auto is_refused = [&] {
-    std::vector<understudy::certificate_dates> dates;
-    secrets.add_dates("http", dates);
-    return dates.at(0).renewal_is_refused;
-  };
   const std::string first(16, '1');
   const std::string second(16, '2');
   CHECK(secrets.right_of("") == access_right::none);
@@ -37,12 +32,12 @@ TEST_CASE("a port renews its certificate and its token independently, and keeps 
   CHECK(load({.valid_to = -1}, second).ends_with("has expired; renew it"));
   CHECK(load({.valid_from = 1'000}, second).ends_with("correct the clock"));
   CHECK(secrets.certificate()->names().at(0) == "old");
-  CHECK(is_refused());
+  CHECK(secrets.renewal_is_refused());
   CHECK(secrets.right_of(first) == access_right::none);
 
   CHECK(load({.names = {"new"}}, "").starts_with("the token file"));
   CHECK(secrets.certificate()->names().at(0) == "new");
-  CHECK_FALSE(is_refused());
+  CHECK_FALSE(secrets.renewal_is_refused());
   CHECK(secrets.right_of(second) == access_right::full);
 
   const auto both = load({.extended_key_usage = "clientAuth"}, "");

@@ -49,8 +49,7 @@ using names = std::vector<std::string>;
 
 bool refuses(const credentials& shown, const std::string& why) {
   const auto done = shown.reload();
-  return !done && done.error().detail.find(why) != std::string::npos
-         && shown.dates().front().renewal_is_refused;
+  return !done && done.error().detail.find(why) != std::string::npos && shown.renewal_is_refused();
 }
 
 } // namespace
@@ -149,7 +148,7 @@ TEST_CASE("a renewal that peers would refuse leaves the previous files in use") 
   CHECK(names_shown(shown, peer) == names{"n1"});
   s.renew("n2");
   CHECK(shown.reload());
-  CHECK_FALSE(shown.dates().front().renewal_is_refused);
+  CHECK_FALSE(shown.renewal_is_refused());
 }
 
 TEST_CASE("a renewal needs its intermediate authority in one of the files") {

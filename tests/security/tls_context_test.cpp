@@ -189,7 +189,7 @@ TEST_CASE("for each use, the dates are those of the certificate that expires fir
   write_file(s.files.authority, s.ours.pem() + lasting(30, true) + lasting(5, false));
   const auto context = tls_context::load(s.files).value();
   std::string found;
-  for (const auto& [use, from, to, is_refused] : context.dates())
+  for (const auto& [use, from, to] : context.dates())
     found += std::string{use} + ' ' + std::to_string((to - from).count() / 60) + ' ';
   CHECK(found == "node 120 chain 10 authority 30 ");
 }

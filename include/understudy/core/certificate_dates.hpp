@@ -13,7 +13,6 @@ struct certificate_dates {
   std::string_view use = {};
   std::chrono::sys_seconds not_before = {};
   std::chrono::sys_seconds not_after = {};
-  bool renewal_is_refused = false; ///< it stays in use, because its files are now invalid
 };
 
 } // namespace understudy

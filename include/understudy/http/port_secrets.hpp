@@ -73,9 +73,12 @@ public:
   void add_dates(std::string_view use, std::vector<understudy::certificate_dates>& to) const {
     if (const auto now = certificate()) {
       const auto first = std::ranges::min(now->dates(), {}, &certificate_dates::not_after);
-      to.push_back({use, first.not_before, first.not_after, renewal_is_refused_});
+      to.push_back({use, first.not_before, first.not_after});
     }
   }
+
+  /// Returns true if the certificate stays in use, because its files are now invalid.
+  [[nodiscard]] bool renewal_is_refused() const { return renewal_is_refused_; }
 
   /// Returns the right of a token. A token that is in both files only reads.
   [[nodiscard]] access_right right_of(std::string_view claimed) const {

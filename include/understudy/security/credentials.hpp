@@ -32,8 +32,11 @@ public:
   /// Returns the certificates for a session that begins now.
   [[nodiscard]] tls_context current() const;
 
-  /// Returns the dates of the certificates in use, and whether the last `reload` has failed.
+  /// Returns the dates of the certificates in use.
   [[nodiscard]] std::vector<certificate_dates> dates() const;
+
+  /// Returns true if the last `reload` has failed.
+  [[nodiscard]] bool renewal_is_refused() const;
 
   /// Reads the files again. If it fails, the previous content stays in use. It fails as
   /// `tls_context::load` does, and if the new certificate:

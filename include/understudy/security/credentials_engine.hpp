@@ -84,9 +84,11 @@ UNDERSTUDY_SEAM tls_context credentials::current() const {
 }
 
 UNDERSTUDY_SEAM std::vector<certificate_dates> credentials::dates() const {
-  auto all = current().dates();
-  all.front().renewal_is_refused = !shared_->changes->refusal().empty();
-  return all;
+  return current().dates();
+}
+
+UNDERSTUDY_SEAM bool credentials::renewal_is_refused() const {
+  return !shared_->changes->refusal().empty();
 }
 
 UNDERSTUDY_SEAM expected<void> credentials::reload() const {

@@ -192,7 +192,7 @@ private:
       return ready_answer(now, draining_);
     if (path == "/status")
       return {.body = dump(status_as_json(now, draining_))};
-    context_.add_port_dates(now.certificates);
+    context_.add_port_certificates(now);
     auto all = node_metrics(now, process_metrics(measure_process(context_.counters.begun)));
     std::ranges::move(http_metrics(context_.counters, &by_route_), std::back_inserter(all));
     return {.type = "text/plain; version=0.0.4", .body = with_own_metrics(std::move(all))};

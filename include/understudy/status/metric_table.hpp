@@ -129,16 +129,18 @@ template <class Field> [[nodiscard]] samples by_resource(status s, Field resourc
   return seconds{of.not_after - now} / std::chrono::days{1};
 }
 
-[[nodiscard]] inline double refused_renewal(const certificate_dates& of, std::chrono::sys_seconds) {
-  return of.renewal_is_refused ? 1 : 0;
-}
-
 template <class Measure> [[nodiscard]] samples by_certificate(status s, Measure measure) {
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   samples all;
   for (const auto& dates : s.certificates)
     all.push_back({{dates.use}, measure(dates, now)});
   return all;
+}
+
+[[nodiscard]] inline samples refused_renewals(status s) {
+  return by_certificate(s, [&](const certificate_dates& of, std::chrono::sys_seconds) {
+    return static_cast<double>(std::ranges::count(s.refused_renewals, of.use));
+  });
 }
 
 // The rows are in a struct, so that each lambda has the same type in all translation units.
@@ -358,7 +360,7 @@ struct table {
        [](status s) -> samples { return by_certificate(s, days_left); }},
       {"understudy_certificate_renewal_refused{use}", gauge, "",
        "1 while the node keeps a certificate, because it has refused the new files",
-       [](status s) -> samples { return by_certificate(s, refused_renewal); }},
+       refused_renewals},
   };
 };
 

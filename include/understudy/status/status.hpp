@@ -164,6 +164,8 @@ struct node_status {
   /// Facts about this build and its update that leave the node ready, each as a sentence.
   std::vector<std::string> remarks = {};
   std::uint32_t service_version = 0; ///< in use; 0: the service declares no common version
+  /// The uses of the `certificates` that stay, because their files are now invalid.
+  std::vector<std::string_view> refused_renewals = {};
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }

@@ -4,7 +4,6 @@
 /// \file
 /// Collects the reports of a node's actors, and builds a `node_status` from them.
 
-#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/connection_counters.hpp>
 #include <understudy/core/error_counts.hpp>
@@ -79,7 +78,7 @@ struct status_notes {
   node_measures measures = {};
   page_urls pages = {};
   /// A function, because the application reloads certificates without notifying the node.
-  std::function<std::vector<certificate_dates>()> certificates = {};
+  std::function<void(node_status&)> add_certificates = {};
   std::string zone = {};
   bool trails = false;            ///< as in `membership_status`
   bool heeds_predecessor = false; ///< as in `membership_status`
@@ -233,8 +232,8 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.connections = notes.connections;
   s.measures = notes.measures;
   s.pages = notes.pages;
-  if (notes.certificates)
-    s.certificates = notes.certificates();
+  if (notes.add_certificates)
+    notes.add_certificates(s);
   if (core.newest.content)
     s.changing = core.newest.content->joint() || core.newest.index != core.committed.index;
   if (notes.plan && core.leads) {

@@ -133,7 +133,11 @@ private:
                      .begin_polling(parts_.poll_limit);
     if (parts_.certificates)
       shared_->board.update([&](status_notes& notes) {
-        notes.certificates = [in_use = *parts_.certificates] { return in_use.dates(); };
+        notes.add_certificates = [in_use = *parts_.certificates](node_status& to) {
+          to.certificates = in_use.dates();
+          if (in_use.renewal_is_refused())
+            to.refused_renewals = {"node"};
+        };
       });
     if (parts_.doorman)
       self_->add_doorman(std::exchange(parts_.doorman, nullptr));
