@@ -78,6 +78,16 @@ TEST_CASE("a reader that is gone ends neither the process nor the log") {
   CHECK(lines.dropped() == 1);
 }
 
+TEST_CASE("no line goes into a pipe that has taken the place of closed standard streams") {
+  const auto ends = pipe_ends();
+  line_stream lines{ends.write.get()};
+  const descriptor output{::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0)};
+  ::dup2(ends.read.get(), STDOUT_FILENO);
+  lines.write("not for this reader\n", report);
+  ::dup2(output.get(), STDOUT_FILENO);
+  CHECK(lines.dropped() == 1);
+}
+
 TEST_CASE("a line that a pipe would not take in one piece is cut") {
   const auto ends = pipe_ends();
   line_stream lines{ends.write.get()};
