@@ -35,7 +35,8 @@ void return_freed_memory() {
 class store_routes final : public own_routes {
 public:
   explicit store_routes(const route_context& in)
-      : store_{node_service::node{in.body}, in.loop}, api_{store_, in.counters, in.add_port_dates},
+      : store_{node_service::node{in.body}, in.loop},
+        api_{store_, in.counters, in.add_port_certificates},
         shrink_watch_{watch_for_shrinking(node_service::node{in.body})} {}
 
   void answer(const http_request& asked, http_reply reply) override {

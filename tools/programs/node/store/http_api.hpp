@@ -32,9 +32,9 @@ namespace node_program {
 /// Handles the requests to one node, in the thread of its `service`. No function blocks.
 class http_api {
 public:
-  using port_dates = api_state::port_dates;
+  using port_certificates = api_state::port_certificates;
 
-  http_api(service& of, http_counters& counters, port_dates ports = {})
+  http_api(service& of, http_counters& counters, port_certificates ports = {})
       : state_{of, counters, std::move(ports)} {}
 
   /// Makes /readyz return 503 from now on, so that load balancers skip this node. Also ends the

@@ -31,11 +31,11 @@ using understudy::web::detail::with_index;
 /// The state that the handlers of one node share.
 struct api_state {
   /// Adds the certificates of the program's ports to those of the node, for the metrics.
-  using port_dates = std::function<void(std::vector<understudy::certificate_dates>&)>;
+  using port_certificates = std::function<void(understudy::node_status&)>;
 
   service& store;
   http_counters& counters;
-  port_dates ports = {};
+  port_certificates ports = {};
   watch_streams watches{store};
   std::shared_ptr<waiting_room> waits = std::make_shared<waiting_room>(store);
   std::atomic<bool> draining = false;

@@ -23,7 +23,7 @@ inline void status(http_call& c) {
                                                 const answer_of<key_value::totals>& table) {
   metrics_view view{.status = api.store.status(), .http = &api.counters, .draining = api.draining};
   if (api.ports)
-    api.ports(view.status.certificates);
+    api.ports(view.status);
   if (table)
     view.table = table->value;
   view.process = measure_process(api.counters.begun);
