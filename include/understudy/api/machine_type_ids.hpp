@@ -36,6 +36,16 @@ template <class... Ts> struct message_list : type_list<Ts...> {
   }
 };
 
+/// Joins lists in groups, because clang limits a fold expression to 256 operands.
+template <class... Lists> constexpr auto joined_messages(Lists... all) {
+  if constexpr (sizeof...(Lists) <= 256)
+    return (message_list<>{} + ... + all);
+  else
+    return [](auto a, auto b, auto c, auto d, auto e, auto f, auto g, auto h, auto... rest) {
+      return joined_messages(a + b + c + d + e + f + g + h, rest...);
+    }(all...);
+}
+
 /// A message of a named actor may have no reply.
 template <class R> constexpr auto reply_list() {
   if constexpr (!lacks_reply<R>)
@@ -45,7 +55,7 @@ template <class R> constexpr auto reply_list() {
 }
 
 template <template <class...> class List, class... Rs> constexpr auto with_replies(List<Rs...>) {
-  return (message_list<Rs...>{} + ... + reply_list<Rs>());
+  return joined_messages(message_list<Rs...>{}, reply_list<Rs>()...);
 }
 
 template <class M> constexpr auto requests_and_replies() {
@@ -99,8 +109,8 @@ template <class Place, class T> constexpr bool has_type_id(long) {
 }
 
 template <class Place, class... Ts> constexpr auto without_ids(message_list<Ts...>) {
-  return (message_list<>{} + ...
-          + std::conditional_t<has_type_id<Place, Ts>(0), message_list<>, message_list<Ts>>{});
+  return joined_messages(
+      std::conditional_t<has_type_id<Place, Ts>(0), message_list<>, message_list<Ts>>{}...);
 }
 
 template <class Place, class... Arguments>

@@ -16,9 +16,12 @@ template <class... Ts> struct type_list {
 
 namespace detail {
 
+/// It has no fold expression, which clang limits to 256 types.
 template <class T, class... Ts> consteval std::size_t position_of(type_list<Ts...>) {
+  const bool matches[]{std::is_same_v<T, Ts>..., true};
   std::size_t index = 0;
-  static_cast<void>(((std::is_same_v<T, Ts> || (++index, false)) || ...));
+  while (!matches[index])
+    ++index;
   return index;
 }
 
