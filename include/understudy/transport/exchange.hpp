@@ -133,10 +133,10 @@ private:
                      .begin_polling(parts_.poll_limit);
     if (parts_.certificates)
       shared_->board.update([&](status_notes& notes) {
-        notes.add_certificates = [in_use = *parts_.certificates](node_status& to) {
-          to.certificates = in_use.dates();
+        notes.add_certificates = [in_use = *parts_.certificates](node_status& status) {
+          status.certificates = in_use.dates();
           if (in_use.renewal_is_refused())
-            to.refused_renewals = {"node"};
+            status.refused_renewals = {"node"};
         };
       });
     if (parts_.doorman)
