@@ -45,7 +45,7 @@ if(UNDERSTUDY_CAF)
     find_library(_caf_library caf_core HINTS "${_caf_prefix}" PATH_SUFFIXES lib lib64 NO_CACHE)
     cmake_path(GET _caf_library PARENT_PATH _caf_libraries)
     set(_caf_cflags " -I\"${_caf_headers}\"")
-    set(_caf_libs " -L\"${_caf_libraries}\"")
+    set(_caf_libs " -L\"${_caf_libraries}\" -Wl,-rpath,\"${_caf_libraries}\"")
   endif()
   file(RELATIVE_PATH _pc_to_prefix
     "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")

@@ -12,11 +12,13 @@ function(understudy_share_code library)
     return()
   endif()
   list(TRANSFORM ARGN REPLACE ".+" "<\\0>" OUTPUT_VARIABLE headers)
-  # An unused inline constructor of std::filesystem::path calls a function that libstdc++ does not
-  # export. A weak reference lets the archives link with any options, also into a shared library.
+  # Two unused inline constructors need symbols that libstdc++ and CAF 1.x do not export. Weak
+  # references let the archives link with any options, also into a shared library.
   set(weak "${PROJECT_BINARY_DIR}/shared/unexported.hpp")
-  file(CONFIGURE OUTPUT "${weak}"
-    CONTENT [[asm(".weak _ZNSt10filesystem7__cxx114path5_List4typeENS1_5_TypeE");]])
+  file(CONFIGURE OUTPUT "${weak}" CONTENT [[
+asm(".weak _ZNSt10filesystem7__cxx114path5_List4typeENS1_5_TypeE");
+asm(".weak _ZTVN3caf6detail17stream_bridge_subE");
+]])
   target_precompile_headers(${library} PRIVATE "${weak}" ${headers})
   target_compile_options(${library} PRIVATE -fPIC -fpch-codegen)
   understudy_first_source_options(${library}
