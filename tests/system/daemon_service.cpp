@@ -3,6 +3,7 @@
 // A service inside a process that does what daemons do. It has its own actor system and signals.
 //
 // POST /child lets a child list its descriptors in the file $LISTING. POST /stop ends the process.
+// GET /tare returns the option --tare in milligrams.
 
 #include <understudy/service.hpp>
 
@@ -36,8 +37,7 @@ UNDERSTUDY_MESSAGES_OF(scale_messages, scale)
 namespace {
 
 void become_daemon() {
-  std::locale::global(std::locale{""}); // also calls setlocale
-  if (::geteuid() == 0)                 // other users may lock too little memory
+  if (::geteuid() == 0) // other users may lock too little memory
     ::mlockall(MCL_CURRENT | MCL_FUTURE);
   ::umask(0);
   struct sigaction interrupting{}; // without SA_RESTART
@@ -57,11 +57,15 @@ void interrupt_threads(const std::future<void>& ended) {
 } // namespace
 
 int main(int argc, char** argv) {
-  become_daemon();
+  std::locale::global(std::locale{""}); // also calls setlocale
+  if (argc < 2 || std::string{argv[1]} != "--help")
+    become_daemon();
   understudy::networked_config config;
   understudy::service_options defaults;
   defaults.admin.api = understudy::describe<scale>();
   defaults.admin.offers = {"weigh"};
+  double tare = 0.0000125;
+  defaults.own = {{"tare", &tare, "in grams"}};
   const auto options = understudy::service_options_from(config, argc, argv, defaults);
   if (!options)
     return 2;
@@ -75,6 +79,9 @@ int main(int argc, char** argv) {
   const auto add_routes = [&](understudy::service<scale>& here) {
     here.route("POST", "/child", [](const auto&, const understudy::web::http_reply& reply) {
       reply({.body = std::to_string(std::system("ls /proc/self/fd >\"$LISTING\""))});
+    });
+    here.route("GET", "/tare", [&](const auto&, const understudy::web::http_reply& reply) {
+      reply({.body = std::to_string(static_cast<int>(tare * 1'000))});
     });
     here.route("POST", "/stop", [&](const auto&, const understudy::web::http_reply& reply) {
       reply({});

@@ -8,6 +8,7 @@
 #include <understudy/core/tools/plain_text.hpp>
 #include <understudy/options/program_option.hpp>
 
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <limits>
@@ -35,6 +36,13 @@ inline constexpr std::pair<std::string_view, std::int64_t> time_units[]{
   const auto* unit
       = std::ranges::find_if(time_units, [&](auto u) { return time.count() % u.second == 0; });
   return std::to_string(time.count() / unit->second).append(unit->first);
+}
+
+/// Returns the shortest exact text of a number. `std::to_string` would round, and use the locale.
+[[nodiscard]] inline std::string real_as_option(double real) {
+  std::array<char, 400> digits{};
+  return {digits.data(),
+          std::to_chars(digits.begin(), digits.end(), real, std::chars_format::fixed).ptr};
 }
 
 /// Removes a number from the start of `text`. Returns NaN if there is none.
@@ -91,6 +99,8 @@ template <class T> [[nodiscard]] std::string variable_as_text([[maybe_unused]] T
     return *of;
   else if constexpr (kind_of_type<T> == option_kind::time)
     return time_as_option(*of);
+  else if constexpr (std::is_floating_point_v<T>)
+    return real_as_option(*of);
   else if constexpr (kind_of_type<T> == option_kind::number)
     return std::to_string(*of);
   else if constexpr (std::is_same_v<T, bool>)

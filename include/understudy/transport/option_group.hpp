@@ -9,7 +9,6 @@
 #include <understudy/options/option_table.hpp>
 
 #include <array>
-#include <charconv>
 #include <cstdlib>
 #include <filesystem>
 
@@ -117,11 +116,8 @@ inline bool set_in_caf(caf::actor_system_config& config, const std::string& key,
 [[nodiscard]] inline std::vector<config_setting>
 settings_in(const caf::actor_system_config& config) {
   const auto as_text = [](const caf::config_value& value) -> std::string {
-    if (const auto real = caf::get_if<double>(&value)) { // CAF would round it, and use the locale
-      std::array<char, 400> digits{};
-      return {digits.data(),
-              std::to_chars(digits.begin(), digits.end(), *real, std::chars_format::fixed).ptr};
-    }
+    if (const auto real = caf::get_if<double>(&value))
+      return real_as_option(*real);
     const auto time = caf::get_if<interval>(&value);
     const auto text = caf::get_if<std::string>(&value);
     return time ? time_as_option(*time) : text ? *text : caf::to_string(value);
