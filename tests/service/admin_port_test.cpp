@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "coordination/support/small_cluster.hpp"
+#include "support/certificates.hpp"
 #include "support/eventually.hpp"
 #include "support/scratch.hpp"
 #include <httplib.h>
@@ -19,6 +20,7 @@
 #include <future>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 // Both structures have `key_usage`.
 UNDERSTUDY_MESSAGES_OF(port_numbers, understudy::structures::counters<int>)
@@ -96,6 +98,24 @@ TEST_CASE_FIXTURE(cluster, "an own route needs the token, unless it checks its c
   CHECK(is_refused(caller.Delete("/hook")));
   port.drop_routes();
   CHECK(is_refused(caller.Get("/hook")));
+}
+
+TEST_CASE_FIXTURE(cluster, "routes that replace the probes receive the dates of the certificate") {
+  const test_support::scratch place;
+  const test_support::authority signer;
+  test_support::write_tls_files(place.path(), signer.issue({.names = {"port"}}), signer);
+  std::vector<certificate_dates> dates;
+  admin_options options{.probes = "127.0.0.1:0",
+                        .probe_access = {place.path("own.pem"), place.path("key.pem")}};
+  options.routes = [&](const web::route_context& in) {
+    in.add_port_dates(dates);
+    return nullptr;
+  };
+  auto port = admin_port::open(options).value();
+  port.serve(first);
+  REQUIRE(dates.size() == 1);
+  CHECK(dates[0].use == "http");
+  CHECK(dates[0].not_before < dates[0].not_after);
 }
 
 TEST_CASE_FIXTURE(cluster, "a node is not ready while a helper beside it cannot serve") {

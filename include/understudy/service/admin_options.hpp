@@ -80,7 +80,9 @@ struct route_context {
   std::shared_ptr<const node_body> body; ///< for a `node<M>`
   io_loop& loop;
   http_counters& counters;
-  std::function<void(node_status&)> add_port_certificates;
+  std::function<void(std::vector<certificate_dates>&)> add_port_dates;
+  /// Adds those dates, and the renewals that the ports have refused.
+  std::function<void(node_status&)> add_port_certificates = {};
 };
 
 } // namespace web

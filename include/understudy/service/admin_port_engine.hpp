@@ -223,15 +223,19 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of,
     all.options.log.line(web::level::error, "can_not_start", {{"detail", good.error().detail}});
     of = nullptr; // its requests would be encoded as those of another state machine
   }
-  const auto add_certificates = [&all](node_status& to) {
-    for (const auto& [use, secrets] :
-         {std::pair{"http", &all.probes.secrets}, std::pair{"admin", &all.admin.secrets}}) {
-      secrets->add_dates(use, to.certificates);
-      if (secrets->renewal_is_refused())
-        to.refused_renewals.emplace_back(use);
-    }
+  const auto add_dates = [&all](std::vector<certificate_dates>& to) {
+    all.probes.secrets.add_dates("http", to);
+    all.admin.secrets.add_dates("admin", to);
   };
-  const web::route_context in{std::move(of), all.loop, all.probes.counters, add_certificates};
+  const auto add_certificates = [&all, add_dates](node_status& to) {
+    add_dates(to.certificates);
+    if (all.probes.secrets.renewal_is_refused())
+      to.refused_renewals.emplace_back("http");
+    if (all.admin.secrets.renewal_is_refused())
+      to.refused_renewals.emplace_back("admin");
+  };
+  const web::route_context in{std::move(of), all.loop, all.probes.counters, add_dates,
+                              add_certificates};
   all.loop.call([&] { // only the loop knows that none of its tasks is using the previous node
     all.wish.reset();
     all.drop_routes();
