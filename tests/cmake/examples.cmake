@@ -73,7 +73,7 @@ understudy_exit(nobody nodectl 3 "127.0.0.1:1: cannot be reached" --admin 127.0.
 
 # These scripts run the node program, and control it with signals and with nodectl.
 if(TARGET node)
-  foreach(case IN ITEMS reloads restores)
+  foreach(case IN ITEMS reloads keeps restores)
     understudy_test(example.node.${case}
       "${PROJECT_SOURCE_DIR}/tests/node_program/protected" $<TARGET_FILE:node> ${case})
   endforeach()
