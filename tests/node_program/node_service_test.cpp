@@ -153,10 +153,13 @@ TEST_CASE_FIXTURE(fixture, "a node that is cut off answers local reads, and no o
   CHECK(listener().client.Put("/kv/a", "1", "text/plain")->status == 201);
   const auto index = listener().client.Get("/kv/a")->get_header_value("Understudy-Index");
   CHECK(listener().client.Get("/kv/a?consistency=session&at_least=" + index)->status == 200);
+  // All voters fall silent first. Otherwise two could elect the listener when the leader ends.
+  for (auto& n : nodes)
+    if (&n != &listener())
+      understudy::testing::freeze(n.node);
   for (auto& n : nodes)
     if (&n != &listener())
       understudy::testing::crash(n.node);
-  // The first node that ended may have made the listener the leader, for an election timeout.
   wait(listener(), [](const auto& now) { return !now.leader; });
   const auto local = listener().client.Get("/kv/a?consistency=local");
   CHECK(local->body == "1");
