@@ -254,17 +254,17 @@ public:
 
   /// Returns true if all nodes know each other and live nodes hold all seats, so a node may fail.
   [[nodiscard]] bool is_whole() const {
-    std::set<std::string> living;
-    for (const auto& n : nodes)
-      living.insert(n.process->said("id"));
-    return std::ranges::all_of(nodes, [&](const running_node& n) {
+    std::set<std::string> living; // an evicted node enters again with a new id
+    std::set<std::string> seated;
+    for (const auto& n : nodes) {
       const auto seen = status_at(n.process->said("http"));
       if (!seen.is_object() || !seen.value("ready", false) || seen.value("changing", true)
-          || seen["members"].size() != nodes.size())
+          || seen["members"].size() != nodes.size() || seen["voters"].size() != 3)
         return false;
-      const auto voters = seen["voters"].get<std::set<std::string>>();
-      return voters.size() == 3 && std::ranges::includes(living, voters);
-    });
+      living.insert(seen["id"].get<std::string>());
+      seated.merge(seen["voters"].get<std::set<std::string>>());
+    }
+    return std::ranges::includes(living, seated);
   }
 
   /// Returns the last log lines and the status of each node.
