@@ -11,9 +11,7 @@
 #include "support/environment.hpp"
 #include "support/mounted.hpp"
 #include "support/scratch.hpp"
-#include <fcntl.h>
 #include <signal.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -35,6 +33,7 @@ using namespace tortured;
 namespace {
 
 constexpr auto election_timeout = 300ms;
+constexpr auto disk_size = "size=1536m";
 
 struct counts {
   int kills = 0;
@@ -114,35 +113,27 @@ void harm(cluster& all, ledger& told, testing::random_stream& random, counts& co
   }
 }
 
-/// Occupies all free space of a file system during its lifetime.
-class filler {
+/// Leaves a file system without free space during its lifetime.
+class full_disk {
 public:
-  explicit filler(const std::string& at)
-      : path_{at + "/filler"}, file_{::open(path_.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)} {
-    REQUIRE(file_);
-    // A failed allocation takes no space at all.
-    for (off_t piece = off_t{1} << 30, taken = 0; piece >= 4'096;)
-      if (::posix_fallocate(file_.get(), taken, piece) == 0)
-        taken += piece;
-      else
-        piece /= 2;
+  explicit full_disk(const test_support::mounted& disk) : disk_{disk} {
+    REQUIRE(disk_.shrink_to_fit());
   }
-  filler(const filler&) = delete;
-  filler& operator=(const filler&) = delete;
-  ~filler() { ::unlink(path_.c_str()); }
+  full_disk(const full_disk&) = delete;
+  full_disk& operator=(const full_disk&) = delete;
+  ~full_disk() { CHECK(disk_.resize(disk_size)); }
 
 private:
-  std::string path_;
-  descriptor file_;
+  const test_support::mounted& disk_;
 };
 
 /// Injects several faults at once, and ends them. Durable nodes must survive them, whichever nodes
-/// crash. `disk` is the shared file system, if it can be filled.
+/// crash. `disk` is the shared file system, if it is mounted.
 void harm_at_will(cluster& all, ledger& told, testing::random_stream& random,
-                  const std::optional<std::string>& disk, counts& count) {
+                  const test_support::mounted& disk, counts& count) {
   std::set<std::size_t> killed;
   std::set<std::size_t> stopped;
-  std::optional<filler> full;
+  std::optional<full_disk> full;
   for (auto troubles = random.between(1, 3); troubles > 0; --troubles) {
     const auto one = static_cast<std::size_t>(random.below(all.nodes.size()));
     const auto what = random.below(disk ? 5 : 4);
@@ -156,7 +147,7 @@ void harm_at_will(cluster& all, ledger& told, testing::random_stream& random,
       cut_off(all, random, count);
     } else if (what == 4 && !full) {
       ++count.full;
-      full.emplace(*disk);
+      full.emplace(disk);
     }
   }
   let_last(told, random);
@@ -238,9 +229,8 @@ TEST_CASE("nothing is lost, duplicated or stale, whatever becomes of processes a
   CAPTURE(seed);
   testing::random_stream random{seed};
   const test_support::scratch own;
-  const test_support::mounted small{own, "size=1536m"};
-  const auto disk = small ? std::optional{small.path()} : std::nullopt;
-  cluster all{5, disk.value_or(own.path())};
+  const test_support::mounted disk{own, disk_size};
+  cluster all{5, disk.path()};
   counts count;
   torture(all, seed, [&](ledger& told) { harm_at_will(all, told, random, disk, count); }, count);
 }

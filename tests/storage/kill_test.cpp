@@ -265,7 +265,7 @@ TEST_CASE("a real file system that is full holds writing up, and loses nothing (
     CHECK(again->recover()->entries.size() >= confirmed);
   }
   SUBCASE("it goes on when there is room") {
-    REQUIRE(small.make_larger("size=4m"));
+    REQUIRE(small.resize("size=4m"));
     CHECK(store->sync());
     CHECK(store->last().index.value == confirmed + 1);
   }

@@ -6,6 +6,8 @@
 #include "scratch.hpp"
 #include <sys/mount.h>
 
+#include <cerrno>
+#include <filesystem>
 #include <string>
 
 namespace test_support {
@@ -30,8 +32,19 @@ public:
   [[nodiscard]] bool make_read_only() const {
     return ::mount("understudy", path_.c_str(), "tmpfs", MS_REMOUNT | MS_RDONLY, nullptr) == 0;
   }
-  [[nodiscard]] bool make_larger(const char* options) const {
+  [[nodiscard]] bool resize(const char* options) const {
     return ::mount("understudy", path_.c_str(), "tmpfs", MS_REMOUNT, options) == 0;
+  }
+
+  /// Takes all free space away at once. A file of that size would cost seconds, and as much memory.
+  [[nodiscard]] bool shrink_to_fit() const {
+    for (;;) {
+      const auto space = std::filesystem::space(path_);
+      if (resize(("size=" + std::to_string(space.capacity - space.free)).c_str()))
+        return true;
+      if (errno != EINVAL) // which means that a file has grown meanwhile
+        return false;
+    }
   }
 
 private:

@@ -114,6 +114,8 @@ foreach(script IN ITEMS store scale quiet_watcher limits proxy)
   understudy_test(example.node.${script} "${tests}/node_program/${script}" ${node})
 endforeach()
 set_tests_properties(example.node.scale PROPERTIES COST 100) # the longest test starts first
+# Each takes hundreds of megabytes at once, which a virtual machine may be slow to provide.
+set_tests_properties(example.node.scale processes.torture PROPERTIES RESOURCE_LOCK memory)
 
 foreach(script IN ITEMS broken_link cut_off_leader dead_caller seed_names zones)
   understudy_test(namespaces.${script} "${tests}/namespaces/${script}" ${node})
