@@ -127,6 +127,23 @@ TEST_CASE("a leader that was paused answers no read from before others went on (
   CHECK(g.told<read_ready>(1)[1].code == errc::not_leader);
 }
 
+TEST_CASE("replies from before a pause do not make the leader's data fresh") {
+  group g{made_of({1, 2, 3}, {1, 2, 3})};
+  g.elect(1);
+  g.pass_time(1s);
+  CHECK(g.now - g.told<core_view>(1).back().fresh_at <= 50ms);
+  g.hold<append_reply>(2, 1);
+  g.pass_time(100ms);
+  const auto paused_at = g.now;
+  g.now += 5s;
+  g.pass(g.held.back());
+  const auto view = g.told<core_view>(1).back();
+  REQUIRE(view.leads);
+  REQUIRE(view.leader_heard == g.now);
+  CHECK(view.fresh_at <= paused_at + 600ms);
+  CHECK(view.fresh_until == view.fresh_at);
+}
+
 TEST_CASE("an echo that is late by a leadership vouches for nothing (C2)") {
   group g{made_of({1, 2, 3}, {1, 2, 3})};
   g.elect(1);

@@ -221,6 +221,37 @@ TEST_CASE("a listener pulls from a follower in its zone, and from another one wh
   x.wait([&] { return x.run.part<puller>(x.d).source() == x.b; }, 1s);
 }
 
+TEST_CASE("a leader that was replaced during a pause knows the age of its data") {
+  scripted_cluster x{3, options_for(timing::standard)};
+  bool has_replied = false;
+  x.watch<append_reply>([&](auto&&...) { has_replied = true; });
+  x.wait([&] { return has_replied; });
+  x.run.pause(x.a); // it reads that reply afterwards, so it does not step down at once
+  x.run.net().drop([&](member_id, member_id to, const peer_message&) { return to == x.a; });
+  x.bump(x.wait_for_leader_besides({x.a}));
+  x.run.run_for(4s);
+  x.run.resume(x.a);
+  CHECK(ask_with_age(x, x.a, 1min).value().age >= 4s - x.run.options().core.election_timeout_max);
+  const auto limited = ask_with_age(x, x.a, 1s);
+  REQUIRE(x.leads(x.a));
+  REQUIRE_FALSE(limited);
+  CHECK(limited.error().code == errc::stale);
+}
+
+TEST_CASE("data has no age at a leader with a majority, or at a sole voter after a pause") {
+  for (const std::size_t nodes : {1U, 3U}) {
+    CAPTURE(nodes);
+    scripted_cluster x{nodes, options_for(timing::standard)};
+    x.run.pause(nodes == 1 ? x.a : x.b);
+    x.run.run_for(2s);
+    x.run.resume(x.a);
+    for (int i = 0; i < 100; ++i) {
+      CHECK(ask_with_age(x, x.a, 1ns));
+      x.run.run_for(70ms);
+    }
+  }
+}
+
 TEST_CASE("only the next in line, and listeners with age_max, pull at the full pace") {
   scripted_cluster x{5, options_for(timing::standard)};
   CHECK(pulls_of(x, x.d) > 180);

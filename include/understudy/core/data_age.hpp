@@ -19,7 +19,7 @@ namespace understudy {
 /// timeout. A new leader is up to date once it has `applied` the entries of its predecessors.
 [[nodiscard]] inline interval data_age(const core_view& view, instant now, log_index applied = {}) {
   if (view.leads && std::max(applied, view.applied) >= view.led_from)
-    return interval{0};
+    return now - std::min(now, view.fresh_until);
   const auto fresh_at = view.leads ? view.fresh_before : view.fresh_at;
   return fresh_at == instant{} ? interval::max() : std::max<interval>(interval{0}, now - fresh_at);
 }

@@ -231,6 +231,8 @@ struct core_view {
   /// The last committed roster that lists this node shows a lasting pin; none: the log has none.
   std::optional<bool> has_lasting_pin = {};
   bool replica_pauses = false; ///< the state machine loads or writes a snapshot
+  /// Leading: the data ages from this time on, unless a quorum confirms the leadership again.
+  instant fresh_until = instant::max();
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------

@@ -433,11 +433,12 @@ private:
     const auto listing = state_.last_listing();
     const auto* own = listing ? find(*listing, state_.self) : nullptr;
     const bool keeps_pin = own && has_lasting_pin(*listing, *own);
+    const auto fresh_until = leader ? leader->fresh_until(state_) : instant::max();
     return {.term = summary.term,
             .leader = summary.leader,
             .leader_heard = leader_sight::last_sign(roles_, now),
             .leader_known = sight_.last_news(roles_, now),
-            .fresh_at = leader ? now : sight_.fresh_at(),
+            .fresh_at = leader ? std::min(now, fresh_until) : sight_.fresh_at(),
             .leads = summary.leads,
             .campaigning = summary.campaigning,
             .term_committed = summary.term_committed,
@@ -460,7 +461,8 @@ private:
             .founded_at = leader ? leader->founded_at() : instant{},
             .fresh_before = sight_.fresh_at(),
             .has_lasting_pin = own ? std::optional{keeps_pin} : std::nullopt,
-            .replica_pauses = state_.is_busy() || compaction_.pauses_replica(state_)};
+            .replica_pauses = state_.is_busy() || compaction_.pauses_replica(state_),
+            .fresh_until = fresh_until};
   }
 
   /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.

@@ -262,6 +262,18 @@ public:
     });
   }
 
+  /// Returns the time up to which this leader assumes that it has no successor. It counts from the
+  /// rounds that a quorum has echoed, so a pause of this process cannot extend it.
+  [[nodiscard]] instant fresh_until(const core_state& state) const {
+    return quorum_value(*state.newest().content, [&](member_id id) {
+      if (id == state.self)
+        return instant::max();
+      const auto* peer = replication_.find(id);
+      const auto proven = peer ? reads_.proven_at(peer->read_round) : instant{};
+      return std::max(proven, since_) + state.options.election_timeout_max;
+    });
+  }
+
   /// Returns the lowest index, at most `otherwise`, after which a peer still needs entries. Ignores
   /// peers that have been silent for `transfer_patience`.
   [[nodiscard]] log_index needed_from(log_index otherwise, instant now) const {
