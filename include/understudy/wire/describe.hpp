@@ -216,9 +216,12 @@ private:
     set(form::id, 8);
   }
 
+  template <class T> static consteval bool is_array() {
+    return !lists_fields<T>() && requires { std::tuple_size<T>::value; };
+  }
+
   template <class T> void compound(const T& value) {
-    constexpr bool is_array = !lists_fields<T>() && requires { std::tuple_size<T>::value; };
-    if (!is_array && !begin_object(typeid(T), __builtin_addressof(value), sizeof(T), Named))
+    if (!is_array<T>() && !begin_object(typeid(T), __builtin_addressof(value), sizeof(T), Named))
       return;
     if constexpr (lists_fields<T>()) {
       record(value);
@@ -226,7 +229,7 @@ private:
                          && !requires { requires Named && encodes_itself<T>; }) {
       container<T, std::iter_value_t<std::ranges::iterator_t<T>>>(value);
       if constexpr (requires {
-                      requires Named && !is_array && !is_standard_type<T>();
+                      requires Named && !is_array<T>() && !is_standard_type<T>();
                       T{}.empty();
                     })
         if (const T none{}; none.empty())
