@@ -28,7 +28,7 @@ understudy_stage(processes
 understudy_stage(manual
   compile_fail.* docs.* example.* install.prefix install.starter
   compatibility.fifth_release_orders_test compatibility.sixth_release_orders_test
-  compatibility.seventh_release_orders_test)
+  compatibility.seventh_release_orders_test compatibility.eighth_release_orders_test)
 
 understudy_stage(released compatibility.*)
 understudy_stage(packages install.*)

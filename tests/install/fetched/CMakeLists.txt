@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 0cb24cd4d415b9b0c4e6961b7eecf71928d34294)
+  GIT_TAG 9a421cb17264978fff9d2a1094bc5cd09d9aea20)
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
