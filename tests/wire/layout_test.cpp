@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/layout.hpp>
+#include <understudy/wire/layout_comparison.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -177,6 +178,22 @@ TEST_CASE("alternatives that differ only in their scope cannot change places") {
 
 TEST_CASE("the values of an enum without a fixed type cannot change places") {
   CHECK(is_refused<first::color, second::color>("`red` has another number"));
+}
+
+TEST_CASE("a duration of another standard library gives a warning that names the cause") {
+  using wire::detail::layout_node;
+  const auto duration = [](const char* type, const char* count) {
+    return layout_node{.sort = wire::detail::shape_sort::record,
+                       .type = type,
+                       .parts = {{wire::detail::shape_sort::integer, "", count, 8}}};
+  };
+  const auto gnu = duration("std::chrono::duration<long, std::ratio<1l, 1000000000l> >", "long");
+  const auto llvm = duration("", "long long");
+  for (const auto& found : {wire::detail::layout_comparison{gnu, llvm}, {llvm, gnu}}) {
+    REQUIRE(found.doubts.size() == 1);
+    CHECK(found.doubts.begin()->find("one standard library") != std::string::npos);
+    CHECK(found.proofs.empty());
+  }
 }
 
 TEST_CASE("an array cannot become a list, and an added field cannot lose its mark") {

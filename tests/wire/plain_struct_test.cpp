@@ -74,7 +74,33 @@ struct with_bits {
   template <class Archive> void serialize(Archive& archive) { archive(mark); }
 };
 
+struct label {
+  label() = default;
+  template <class T> label(const T& value) : text{std::to_string(value)} {}
+  template <class Archive> void serialize(Archive& archive) { archive(text); }
+  std::string text;
+};
+
+struct labeled {
+  label first;
+  int count = 0;
+  label more[2];
+};
+
+struct derived_label : label {
+  int count = 0;
+};
+
 } // namespace
+
+TEST_CASE("a field or a base may have a constructor that takes any value") {
+  const auto stored = wire::encode(labeled{1, 2, {3, 4}});
+  const auto read = wire::decode<labeled>(stored.view()).value();
+  CHECK(read.first.text == "1");
+  CHECK(read.count == 2);
+  CHECK(read.more[1].text == "4");
+  CHECK(wire::detail::derived_aggregate<derived_label>);
+}
 
 TEST_CASE("a plain struct has the bytes of a serialize with all its fields, in each version") {
   const item plain{3, "acme", 7, {1, 2}, {{4, "other"}}, true};

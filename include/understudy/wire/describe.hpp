@@ -122,7 +122,7 @@ private:
 
   template <class Enum> void name_values_of() {
     if constexpr (Named && requires { Enum{named_values_end - 1}; }) // it has all those values
-      name_values(typeid(Enum), spelled_values<Enum>(std::make_index_sequence<named_values_end>{}));
+      name_values(typeid(Enum), spelled_values<Enum>());
   }
 
   template <class T> void add(const T& value) {

@@ -127,10 +127,20 @@ private:
     shrinks = shrinks || now < before;
   }
 
+  /// Returns true for a duration of libstdc++ and one of libc++, which has no name in a layout.
+  [[nodiscard]] static bool is_of_two_libraries(const layout_node& gnu, const layout_node& llvm) {
+    return gnu.type.starts_with("std::chrono::duration") && llvm.type.empty()
+           && llvm.parts.size() == 1 && llvm.parts[0].type == "long long";
+  }
+
   void compare_alike(const layout_node& before, const layout_node& now, place at) {
     using enum shape_sort;
     if (before.type != now.type && !before.type.empty() && !now.type.empty())
       note(false, at, "the type `" + before.type + "` is now `" + now.type + '`');
+    if (is_of_two_libraries(before, now) || is_of_two_libraries(now, before))
+      return note(false, at,
+                  "its unit of time may have changed. A cluster must keep one standard library, "
+                  "because libc++ reads a time point of libstdc++ 1,000 times too late");
     if (now.sort == integer)
       return compare_enumerators(before, now, at);
     if (now.sort == record && !now.type.empty() && !now.type.starts_with("std::"))

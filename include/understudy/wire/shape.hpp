@@ -157,7 +157,7 @@ template <class T> consteval shape enum_shape() {
   shape made{shape_sort::integer};
   if constexpr (is_application_type<T>() && spells_values<T>) {
     made.unfold = unfold_enum<T>;
-    made.declared.spelling = spelled_values<T>(std::make_index_sequence<named_values_end>{});
+    made.declared.spelling = spelled_values<T>();
   }
   return made;
 }

@@ -29,15 +29,17 @@ template <auto... Arguments> consteval const char* spelled() {
   return __PRETTY_FUNCTION__;
 }
 
-// An enum without a fixed type has a smaller range than that of the named values.
+// An enum without a fixed type has only the values that fit the bits of its enumerators. Older
+// versions of clang warn of a constant beyond them, and newer versions refuse it.
 #ifdef __clang__
 #pragma clang diagnostic push
 #pragma clang diagnostic ignored "-Wunknown-warning-option"
 #pragma clang diagnostic ignored "-Wenum-constexpr-conversion"
 #endif
-template <class Enum>
-concept spells_values = requires {
-  spelled<__builtin_bit_cast(Enum, std::underlying_type_t<Enum>{named_values_end - 1})>();
+/// The compiler accepts the values of `Enum` below `End` as constants.
+template <class Enum, std::size_t End>
+concept has_values = requires {
+  spelled<__builtin_bit_cast(Enum, static_cast<std::underlying_type_t<Enum>>(End - 1))>();
 };
 
 template <class Enum, std::size_t... I>
@@ -47,6 +49,17 @@ consteval const char* spelled_values(std::index_sequence<I...>) {
 #ifdef __clang__
 #pragma clang diagnostic pop
 #endif
+
+template <class Enum>
+concept spells_values = !std::same_as<std::underlying_type_t<Enum>, bool>;
+
+template <spells_values Enum, std::size_t End = named_values_end>
+consteval const char* spelled_values() {
+  if constexpr (End == 1 || has_values<Enum, End>)
+    return spelled_values<Enum>(std::make_index_sequence<End>{});
+  else
+    return spelled_values<Enum, End / 2>();
+}
 
 template <class T> consteval bool is_standard_type() {
   return std::string_view{__PRETTY_FUNCTION__}.find("T = std::") != std::string_view::npos;
@@ -70,19 +83,22 @@ template <class T> union unborn {
 };
 template <class T> inline unborn<T> specimen;
 
-/// Initializes any field. `position` only allows the expansion of a pack. With `const&&`, the
-/// constructor of an optional JSON value would accept this type, and then fail to compile.
+/// Initializes any field. `position` only allows the expansion of a pack.
+///
+/// The conversion of an rvalue wins over a field's `template <class T> field(const T&)`. The
+/// constructor of an optional JSON value accepts this type, and converts it as an lvalue.
 struct any_field {
   std::size_t position;
-  template <class T> operator T() const { __builtin_unreachable(); }
+  template <class T> operator T() const&& { __builtin_unreachable(); }
+  template <class T> operator T() const& { __builtin_unreachable(); }
 };
 
 template <class Whole, bool HasData> struct any_base {
   template <class T>
     requires(std::is_base_of_v<T, Whole> && !std::same_as<T, Whole>
              && !(HasData && std::is_empty_v<T>))
-  operator T() const;
-  template <class T> operator T() const = delete;
+  operator T() const&&;
+  template <class T> operator T() const&& = delete;
 };
 
 template <class T, bool BaseHasData = false>
@@ -248,12 +264,13 @@ template <class T> consteval bool is_unnamed() {
 class any_named {
   template <class T>
     requires((std::is_class_v<T> || std::is_union_v<T>) && is_unnamed<T>())
-  operator T() const {
+  operator T() const&& {
     __builtin_unreachable();
   }
 
 public:
-  template <class T> operator T() const { __builtin_unreachable(); }
+  template <class T> operator T() const&& { __builtin_unreachable(); }
+  template <class T> operator T() const& { __builtin_unreachable(); }
   std::size_t position;
 };
 
