@@ -2,7 +2,6 @@
 # public headers only. The build leaves out a program if a required package is missing.
 
 find_package(CLI11 QUIET)
-find_package(SQLite3 QUIET)
 find_package(nlohmann_json QUIET)
 find_package(UnderstudyHttplib QUIET)
 
@@ -12,7 +11,7 @@ endforeach()
 set(cluster_demo_needs CLI11::CLI11 nlohmann_json::nlohmann_json understudy::httplib)
 set(node_needs understudy::compiled_http)
 set(nodectl_needs CLI11::CLI11 ${node_needs})
-set(sqlite_store_needs SQLite::SQLite3)
+set(sqlite_store_needs SQLite3::SQLite3)
 
 # The programs of tools/ are built here too, so that one directory has all programs.
 understudy_glob(examples "${PROJECT_SOURCE_DIR}" examples/services/*.cpp examples/nodes/*.cpp

@@ -43,6 +43,12 @@ macro(understudy_require part)
   endforeach()
 endmacro()
 
+# Older versions of CMake lack this name, and newer versions warn of SQLite::SQLite3.
+find_package(SQLite3 QUIET)
+if(SQLite3_FOUND AND NOT TARGET SQLite3::SQLite3)
+  add_library(SQLite3::SQLite3 ALIAS SQLite::SQLite3)
+endif()
+
 include(UnderstudySharedCode)
 
 # The simulator has an optimized copy of these modules. The other libraries leave them out, so that

@@ -45,11 +45,12 @@ public:
     if (!terms)
       return tl::unexpected{std::move(terms.error())};
     if (is_updating_ && !host_) // the first host sets the version of the kinds
-      submit(mail::join{{++holder_.value}, duration_max, std::max(terms->version, 2U) - 1});
+      static_cast<void>(
+          submit(mail::join{{++holder_.value}, duration_max, std::max(terms->version, 2U) - 1}));
     const auto token = submit(mail::join{{holder_.value + 1}, duration_max, terms->version});
     if (!token)
       return tl::unexpected{token.error()};
-    submit(mail::leave{{holder_.value++}});
+    static_cast<void>(submit(mail::leave{{holder_.value++}}));
     static_cast<void>(
         structures::detail::types_of(kinds, terms->version, false, [this](std::string_view line) {
           context_.warnings.emplace_back(line);
@@ -212,7 +213,7 @@ private:
   void move_time(instant end) {
     const auto now = actors_.now();
     if (now >= renewal_) {
-      submit(mail::renew{holder_, duration_max});
+      static_cast<void>(submit(mail::renew{holder_, duration_max}));
       renewal_ = now + duration_max / 2;
     }
     interval length = std::min({end, renewal_, callers_wake_, actors_.wake_time(),

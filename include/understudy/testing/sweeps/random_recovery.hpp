@@ -161,7 +161,7 @@ private:
 
   [[nodiscard]] replica replayed(const remains& data) const {
     replica state{run_.spare_machine(newest_lock_machine::machine_version)};
-    replay(data, state);
+    static_cast<void>(replay(data, state));
     require(!state.stopped(), "a log cannot be applied again");
     return state;
   }
