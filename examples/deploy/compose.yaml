@@ -12,19 +12,20 @@ services:
     <<: *node
     build: {context: ../.., dockerfile: examples/deploy/Dockerfile} # for all three services
     command: understudy-node --name a --expect 3 --seed a:7000 --seed b:7000 --seed c:7000 --listen 0.0.0.0:7000 --advertise a:7000 --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy --http 0.0.0.0:8080 --admin 127.0.0.1:9080
-    volumes: ["a:/var/lib/understudy"]
+    volumes: [{type: volume, source: a, target: /var/lib/understudy}]
     ports: ["127.0.0.1:8081:8080"]
   b:
     <<: *node
     command: understudy-node --name b --expect 3 --seed a:7000 --seed b:7000 --seed c:7000 --listen 0.0.0.0:7000 --advertise b:7000 --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy --http 0.0.0.0:8080 --admin 127.0.0.1:9080
-    volumes: ["b:/var/lib/understudy"]
+    volumes: [{type: volume, source: b, target: /var/lib/understudy}]
     ports: ["127.0.0.1:8082:8080"]
   c:
     <<: *node
     command: understudy-node --name c --expect 3 --seed a:7000 --seed b:7000 --seed c:7000 --listen 0.0.0.0:7000 --advertise c:7000 --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy --http 0.0.0.0:8080 --admin 127.0.0.1:9080
-    volumes: ["c:/var/lib/understudy"]
+    volumes: [{type: volume, source: c, target: /var/lib/understudy}]
     ports: ["127.0.0.1:8083:8080"]
 
+# The services name them in the long form, because Compose reads "a:/path" as a Windows drive.
 volumes: {a: {}, b: {}, c: {}}
 
 secrets:
