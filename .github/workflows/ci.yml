@@ -40,7 +40,31 @@ jobs:
       - name: Install git
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates git
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
+      - if: contains(fromJSON('["newest", "compilers", "deployers"]'), matrix.stage)
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run ${{ matrix.stage }}
+
+  # The two commands of the README and the tutorial, with the compilers of newer systems.
+  system:
+    name: ${{ matrix.image }}
+    strategy:
+      fail-fast: false
+      matrix:
+        image: ["debian:13", "ubuntu:24.04"]
+    runs-on: ubuntu-latest
+    env:
+      JOBS: 3
+    container:
+      image: ${{ matrix.image }}
+      options: --init
+    steps:
+      - uses: actions/checkout@v4
+      - run: tools/demo
+      - run: tools/test
+      - run: tools/install
+      - run: CXX=g++ tests/docs/tutorial build/prefix build/prefix/bin

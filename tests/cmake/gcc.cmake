@@ -15,8 +15,18 @@ if(NOT TARGET node)
   return()
 endif()
 
-# The stage `warnings` only parses the engine, every header, and these programs.
+# The stages `warnings` and `newest` only parse the engine, every header, and these programs.
 add_library(gcc_warnings OBJECT EXCLUDE_FROM_ALL install/engine.cpp)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13) # the tutorial's test has the system's g++
+  set(readme "${PROJECT_SOURCE_DIR}/README.md")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${readme}")
+  file(READ "${readme}" text)
+  string(REGEX MATCH "```cpp\n([^`]*)" _ "${text}")
+  file(CONFIGURE OUTPUT readme_service.cpp CONTENT "${CMAKE_MATCH_1}" @ONLY)
+  understudy_glob(starter "${PROJECT_SOURCE_DIR}/examples/starter" *.cpp)
+  list(TRANSFORM starter PREPEND "${PROJECT_SOURCE_DIR}/examples/starter/")
+  target_sources(gcc_warnings PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter})
+endif()
 target_link_libraries(gcc_warnings PRIVATE understudy_dev understudy::service CLI11::CLI11)
 target_compile_definitions(gcc_warnings PRIVATE UNDERSTUDY_COMPILED)
 set_target_properties(gcc_warnings PROPERTIES COMPILE_WARNING_AS_ERROR ON

@@ -80,6 +80,11 @@ understudy_program(print_layouts understudy_public_code)
 understudy_test(processes.layout_compilers
   "${tests}/node/layout_compilers" $<TARGET_FILE:print_layouts>)
 
+# tools/stages/compilers builds this service with three compilers.
+add_executable(mixed_service mixed_service.cpp)
+understudy_program(mixed_service understudy_public_code)
+target_link_libraries(mixed_service PRIVATE understudy::compiled_service)
+
 add_executable(few_threads "${tests}/named/few_threads.cpp")
 understudy_program(few_threads understudy_public_code)
 target_link_libraries(few_threads PRIVATE understudy_test_main)
