@@ -101,11 +101,13 @@ private:
     X509_gmtime_adj(X509_getm_notBefore(it), wish.valid_from);
     X509_gmtime_adj(X509_getm_notAfter(it), wish.valid_to);
     X509_set_pubkey(it, made.key.get());
-    X509_NAME* subject = X509_get_subject_name(it);
+    X509_NAME* subject = X509_NAME_new();
     X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_UTF8,
                                reinterpret_cast<const unsigned char*>(wish.common_name.data()),
                                static_cast<int>(wish.common_name.size()), -1, 0);
     X509_set_issuer_name(it, by ? X509_get_subject_name(by->certificate.get()) : subject);
+    X509_set_subject_name(it, subject);
+    X509_NAME_free(subject);
     extend(it, NID_basic_constraints, wish.is_authority ? "critical,CA:TRUE" : "critical,CA:FALSE");
     if (!wish.key_usage.empty())
       extend(it, NID_key_usage, "critical," + wish.key_usage);

@@ -35,7 +35,7 @@ template <class... Ts> constexpr const char* text_with() {
 /// structure.
 template <class... Arguments>
 inline constexpr std::uint16_t message_block
-    = detail::hash_of(detail::text_with<Arguments...>()) % 398;
+    = static_cast<std::uint16_t>(detail::hash_of(detail::text_with<Arguments...>()) % 398);
 
 } // namespace understudy
 

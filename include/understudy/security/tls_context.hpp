@@ -20,6 +20,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <ctime>
 #include <memory>
 #include <span>
 #include <string>
@@ -182,12 +183,13 @@ public:
 
   /// Returns true if the certificate has expired.
   [[nodiscard]] bool has_expired() const {
-    return X509_cmp_current_time(X509_get0_notAfter(&own())) < 0;
+    const auto order = ASN1_TIME_cmp_time_t(X509_get0_notAfter(&own()), std::time(nullptr));
+    return order == -1 || order == 0; // -2 stands for an error
   }
 
   /// Returns why the certificate is invalid at this time; empty if it is valid.
   [[nodiscard]] std::string complaint_about_dates() const {
-    if (X509_cmp_current_time(X509_get0_notBefore(&own())) > 0)
+    if (ASN1_TIME_cmp_time_t(X509_get0_notBefore(&own()), std::time(nullptr)) > 0)
       return "is not valid yet; wait, or correct the clock";
     return has_expired() ? "has expired; renew it" : "";
   }
