@@ -34,7 +34,9 @@ template <class M, class Request, std::size_t Count> constexpr bool explain_requ
   else if constexpr (!std::default_initializable<Request>)
     static_assert(never<Request>, "has no default constructor");
   else if constexpr (!wire::codable<Request>)
-    static_assert(never<Request>, "has no serialize, or a member that cannot be serialized");
+    static_assert(never<Request>,
+                  "has no serialize, or a member that cannot be serialized: add one with all its "
+                  "fields, because understudy does not use CAF's inspect");
   else if constexpr (!std::default_initializable<typename Request::reply>)
     static_assert(never<Request>, "has a reply without a default constructor");
   else if constexpr (!wire::codable<typename Request::reply>)

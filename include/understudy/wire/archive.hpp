@@ -16,6 +16,7 @@
 #include <understudy/core/tools/bytes_pool.hpp>
 #include <understudy/wire/plain_struct.hpp>
 #include <understudy/wire/shape.hpp>
+#include <understudy/wire/unstorable.hpp>
 
 #include <cereal/cereal.hpp>
 #include <cereal/types/common.hpp>
@@ -275,6 +276,10 @@ public:
       leave();
     } else if constexpr (detail::is_base_class<T>) {
       (*this)(*value.base_ptr);
+    } else if constexpr (detail::lacks_functions<T,
+                                                 cereal::traits::detail::count_output_serializers<
+                                                     T, output_archive>::value>) {
+      static_cast<void>(sizeof(detail::unstorable<T>));
     } else {
       OutputArchive::operator()(value);
     }
@@ -484,6 +489,9 @@ private:
       leave();
     } else if constexpr (detail::is_base_class<T>) {
       (*this)(*value.base_ptr);
+    } else if constexpr (detail::lacks_functions<T, cereal::traits::detail::count_input_serializers<
+                                                        T, input_archive>::value>) {
+      static_cast<void>(sizeof(detail::unstorable<T>));
     } else {
       InputArchive::operator()(value);
     }

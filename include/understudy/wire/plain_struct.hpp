@@ -79,9 +79,17 @@ void pass_marked(auto& archive, T& whole, std::index_sequence<Positions...>) {
   binder<sizeof...(Positions)>::unpack(whole, pass);
 }
 
+/// The field after the last initializer takes `{}`, but its constructor ties with `any_field`.
+template <class T>
+concept hides_field = !derived_aggregate<T> && count_initializers<T>() < named_fields_max
+                      && takes_braces<T, count_initializers<T>(), 0, 0>;
+
 /// Fails to compile, once for each type, unless the fields of a `plain_struct` can be read.
 template <class T> struct readable_fields {
-  static_assert(binds_fields<T>,
+  static_assert(!hides_field<T>,
+                "a field of this struct has a constructor that takes any type by value, as "
+                "caf::optional does: use std::optional instead, or give the struct a serialize");
+  static_assert(hides_field<T> || binds_fields<T>,
                 "this struct needs a serialize, because it has a base, an anonymous member, a "
                 "bit-field, a reference or more than 32 fields");
 };

@@ -61,16 +61,20 @@ consteval const char* spelled_values() {
     return spelled_values<Enum, End / 2>();
 }
 
+/// Returns true if the qualified name of `T` begins with `prefix`.
+template <class T> consteval bool has_name(const char* prefix) {
+  const std::string_view name{__PRETTY_FUNCTION__};
+  return name.substr(name.find("T = ") + 4).starts_with(prefix);
+}
+
 template <class T> consteval bool is_standard_type() {
-  return std::string_view{__PRETTY_FUNCTION__}.find("T = std::") != std::string_view::npos;
+  return has_name<T>("std::");
 }
 
 /// Returns true unless the type belongs to the standard library, to cereal or to understudy.
 template <class T> consteval bool is_application_type() {
-  std::string_view name{__PRETTY_FUNCTION__};
-  name.remove_prefix(name.find("T = ") + 4);
-  return !name.starts_with("std::") && !name.starts_with("understudy::")
-         && !name.starts_with("cereal::") && !name.starts_with("tl::");
+  return !has_name<T>("std::") && !has_name<T>("understudy::") && !has_name<T>("cereal::")
+         && !has_name<T>("tl::");
 }
 
 // -- counting the fields --------------------------------------------------------------------------
