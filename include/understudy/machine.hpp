@@ -479,17 +479,28 @@ template <class M>
   return dispatch<bytes>(list, encoded.view(), "query", version, answer);
 }
 
+template <class M> auto variant_for() {
+  if constexpr (combined_machine<M>)
+    return combination<M>::command_variant(typename M::commands{}, typename M::combined_tags{});
+  else
+    return std::type_identity<decltype(one_of(typename M::commands{}))>{};
+}
+
 } // namespace detail
 
-/// A `std::variant` of the commands of `M`.
-template <single_machine M> using any_command = decltype(detail::one_of(typename M::commands{}));
+/// A `std::variant` of the commands of `M`. For a combined machine, its own commands precede an
+/// `addressed<Tag, C>` for each command of each member.
+template <state_machine M> using any_command = typename decltype(detail::variant_for<M>())::type;
 
 /// Returns the command that `encode_command` has encoded.
-template <single_machine M>
+template <state_machine M>
 [[nodiscard]] expected<any_command<M>> decode_command(const bytes& encoded) {
-  return detail::dispatch<any_command<M>>(typename M::commands{}, encoded.view(), "command",
-                                          detail::newest_fields<M>,
-                                          [](const auto& what) { return any_command<M>{what}; });
+  if constexpr (combined_machine<M>)
+    return detail::combination<M>::template decode<any_command<M>>(encoded);
+  else
+    return detail::dispatch<any_command<M>>(typename M::commands{}, encoded.view(), "command",
+                                            detail::newest_fields<M>,
+                                            [](const auto& what) { return any_command<M>{what}; });
 }
 
 /// Returns the version that an encoded command and its fields need. The result is beyond all

@@ -165,6 +165,17 @@ TEST_CASE("the bytes of a combined machine are those of its members behind their
   CHECK(driven<company>{}.snapshot().text() == "\1\0\0\0\0\xc8\0\0\0\0"s);
 }
 
+TEST_CASE("a command of a combined machine decodes to its own type, or to an addressed one") {
+  const auto decoded = [](const auto& what) {
+    return decode_command<company>(encode_command<company>(what)).value();
+  };
+  using add_at_depot = addressed<depot, add>;
+  const auto at_depot = decoded(to_member<depot>(add{"nut", 2}));
+  CHECK(wire::encode(std::get<add_at_depot>(at_depot)) == wire::encode(add{"nut", 2}));
+  CHECK(std::holds_alternative<transfer>(decoded(transfer{"nut", 1})));
+  CHECK_FALSE(decode_command<only_visits>(encode_command<company>(to_member<shop>(add{}))));
+}
+
 TEST_CASE("a node checks a command with the check of its member") {
   const auto& kind = kind_of<company>();
   CHECK(kind.calls_check);

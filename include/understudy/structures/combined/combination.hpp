@@ -29,6 +29,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace understudy::detail {
@@ -83,6 +84,29 @@ template <class M> struct combination {
     return wire::address_request(
         wire::whole_machine,
         wire::encode_request(tag, what, version_of<M>, nullptr, wire::item_order::sorted));
+  }
+
+  /// Returns the type of `any_command<M>`: `Cs`, and the commands of the members `Tags`.
+  template <class... Cs> static auto command_variant(commands<Cs...>, type_list<>) {
+    return std::type_identity<std::variant<Cs...>>{};
+  }
+  template <class... Cs, class Tag, class... Tags>
+  static auto command_variant(commands<Cs...>, type_list<Tag, Tags...>) {
+    return []<class... Rs>(commands<Rs...>) {
+      return command_variant(commands<Cs..., addressed<Tag, Rs>...>{}, type_list<Tags...>{});
+    }(typename Tag::machine::commands{});
+  }
+
+  template <class Variant> [[nodiscard]] static expected<Variant> decode(const bytes& command) {
+    std::optional<Variant> found;
+    auto keep = [&]<class C>(const C& what) {
+      found.emplace(std::in_place_type<C>, what);
+      return true;
+    };
+    std::vector<bytes> carried;
+    return visit_one(typename M::commands{}, command, "command", keep, carried).map([&](bool) {
+      return std::move(*found);
+    });
   }
 
   [[nodiscard]] static std::uint32_t since_in(const bytes& command) {
