@@ -66,26 +66,26 @@ public:
   explicit async_node(async_calls<M> calls) : async_calls<M>{std::move(calls)} {}
 
   /// See `node::open_session`.
-  auto open_session(interval deadline = {}) const {
+  auto open_session(any_interval deadline = {}) const {
     return this->template call<session_id, answered<session_id>>(
         request_body{understudy::open_session{}}, true, deadline);
   }
 
   /// See `node::submit_as`.
   template <command_of<M> C>
-  auto submit_as(const command_id& id, const C& what, interval deadline = {}) const {
+  auto submit_as(const command_id& id, const C& what, any_interval deadline = {}) const {
     return this->template call<typename C::reply, answered<typename C::reply>>(
         detail::numbered_request<M>(id, what), true, deadline);
   }
 
   /// See `node::keep_session`.
-  auto keep_session(session_id which, interval expiry = {}, interval deadline = {}) const {
+  auto keep_session(session_id which, any_interval expiry = {}, any_interval deadline = {}) const {
     return this->template call<std::monostate>(
         request_body{understudy::keep_session{which, expiry}}, true, deadline);
   }
 
   /// See `node::close_session`.
-  auto close_session(session_id which, interval deadline = {}) const {
+  auto close_session(session_id which, any_interval deadline = {}) const {
     return this->template call<std::monostate>(request_body{understudy::close_session{which}}, true,
                                                deadline);
   }
@@ -116,7 +116,7 @@ public:
   }
 
   /// See `node::backup`.
-  auto backup(interval limit = std::chrono::seconds{30}) const {
+  auto backup(any_interval limit = std::chrono::seconds{30}) const {
     return this->template ask<remains>(
         [limit](const node_body& body, auto then) { body.backup(limit, std::move(then)); });
   }
@@ -162,7 +162,7 @@ public:
   /// Returns a reader of this node's data, for reads without a message. Keep it, and give copies to
   /// actors and threads. The first reader waits for the state machine to finish its current work.
   /// Fails with `timed_out` after `limit`, and with `stopped`.
-  [[nodiscard]] expected<data_reader<M>> reader(interval limit = std::chrono::seconds{30}) const
+  [[nodiscard]] expected<data_reader<M>> reader(any_interval limit = std::chrono::seconds{30}) const
     requires viewable<M>
   {
     const auto& shared = this->body();
@@ -180,7 +180,7 @@ public:
   /// Lets `who` finish its work while the node still serves calls. The three ways to stop first
   /// send it `node_leaves` as a request. They continue when it replies or ends, or after `limit`,
   /// which is at most an hour. If they have a limit too, `who` gets at most half of that.
-  void before_leave(const receiver_of<node_leaves>& who, interval limit) const {
+  void before_leave(const receiver_of<node_leaves>& who, any_interval limit) const {
     this->body().before_leave(who.actor(), limit);
   }
 
@@ -199,7 +199,7 @@ public:
   // -- for callers that retry at other nodes ------------------------------------------------------
 
   /// Opens a session for a caller that numbers its own commands, such as a client of an HTTP API.
-  [[nodiscard]] future_of<answered<session_id>> open_session(interval deadline = {}) const {
+  [[nodiscard]] future_of<answered<session_id>> open_session(any_interval deadline = {}) const {
     return this->template call<session_id, answered<session_id>>(
         request_body{understudy::open_session{}}, true, deadline);
   }
@@ -208,7 +208,7 @@ public:
   /// often and at whichever nodes it is submitted with this `id`.
   template <command_of<M> C>
   [[nodiscard]] future_of<answered<typename C::reply>>
-  submit_as(const command_id& id, const C& what, interval deadline = {}) const {
+  submit_as(const command_id& id, const C& what, any_interval deadline = {}) const {
     return this->template call<typename C::reply, answered<typename C::reply>>(
         detail::numbered_request<M>(id, what), true, deadline);
   }
@@ -216,14 +216,14 @@ public:
   /// Restarts the idle time of a session, as a command does. With `expiry`, up to one day, the
   /// session ends after that idle time instead of `session_expiry_ms`. Fails with `session_unknown`
   /// if it has ended, and with `version_not_in_use` before protocol version 6.
-  future_of<std::monostate> keep_session(session_id which, interval expiry = {},
-                                         interval deadline = {}) const {
+  future_of<std::monostate> keep_session(session_id which, any_interval expiry = {},
+                                         any_interval deadline = {}) const {
     return this->template call<std::monostate>(
         request_body{understudy::keep_session{which, expiry}}, true, deadline);
   }
 
   /// Ends a session before it expires.
-  future_of<std::monostate> close_session(session_id which, interval deadline = {}) const {
+  future_of<std::monostate> close_session(session_id which, any_interval deadline = {}) const {
     return this->template call<std::monostate>(request_body{understudy::close_session{which}}, true,
                                                deadline);
   }
@@ -259,7 +259,7 @@ public:
 
   /// Returns committed data with every write that was acknowledged before this call, as
   /// `open_remains` does. It needs a leader, and waits up to `limit` for this node to catch up.
-  future_of<remains> backup(interval limit = std::chrono::seconds{30}) const {
+  future_of<remains> backup(any_interval limit = std::chrono::seconds{30}) const {
     return this->body().backup(limit);
   }
 
@@ -287,7 +287,7 @@ public:
   /// Waits until `condition(const node_status&)` holds. Fails with `timed_out` after `limit`, and
   /// with `stopped` as soon as the node stops. The error text is the last status.
   template <std::predicate<const node_status&> Condition>
-  [[nodiscard]] expected<node_status> wait_until(Condition condition, interval limit) const {
+  [[nodiscard]] expected<node_status> wait_until(Condition condition, any_interval limit) const {
     return this->body().wait_until(condition, limit);
   }
 

@@ -108,7 +108,7 @@ public:
 
   /// Blocks until a view has the entry `index`, such as that of a write's `receipt`. Fails with
   /// `timed_out` after `limit`, and as soon as the node or its state machine stops.
-  [[nodiscard]] expected<data_view<M>> wait_for(log_index index, interval limit) const {
+  [[nodiscard]] expected<data_view<M>> wait_for(log_index index, any_interval limit) const {
     return shelf_->wait_for(index, limit).map(view_of);
   }
 

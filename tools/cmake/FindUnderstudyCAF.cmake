@@ -163,4 +163,9 @@ if(UnderstudyCAF_FOUND AND NOT TARGET understudy::caf)
   endforeach()
   add_library(understudy::caf INTERFACE IMPORTED)
   target_link_libraries(understudy::caf INTERFACE CAF::io CAF::core Threads::Threads)
+  # CAF 0.17 starts a function without arguments through a null pointer. From version 15 on,
+  # libstdc++ aborts there by default in unoptimized builds.
+  if(UnderstudyCAF_VERSION VERSION_LESS 1)
+    target_compile_definitions(understudy::caf INTERFACE _GLIBCXX_NO_ASSERTIONS)
+  endif()
 endif()

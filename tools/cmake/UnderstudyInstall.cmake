@@ -49,6 +49,9 @@ if(UNDERSTUDY_CAF)
   endif()
   file(RELATIVE_PATH _pc_to_prefix
     "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")
+  if(UnderstudyCAF_VERSION VERSION_LESS 1) # see FindUnderstudyCAF.cmake
+    string(APPEND _caf_cflags " -D_GLIBCXX_NO_ASSERTIONS")
+  endif()
   set(_pc_files understudy.pc)
   if(TARGET understudy_service)
     list(APPEND _pc_files understudy-service.pc)

@@ -21,11 +21,13 @@
 #include <understudy/wire/polymorphic.hpp>
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -48,7 +50,7 @@ public:
       : caf::event_based_actor(config), shared_{std::move(shared)}, hooks_{std::move(hooks)},
         context_{shared_->self, shared_->board.read().name} {
     shared_->exits.enter();
-    on_unexpected(*this, [] {});
+    detail::tolerate_mistakes(*this, [this](const detail::mistake& by) { count_unexpected(by); });
   }
 
   caf::behavior make_behavior() override {
@@ -96,7 +98,8 @@ private:
   void obey(const peers_gone& gone) { tell_lost(gone.who); }
   void obey(component_broke& broken) { give_up({errc::node_broken, std::move(broken.why)}); }
   void obey(node_disowned& refused) { disown(std::move(refused.why)); }
-  void obey(message_unexpected) { count_unexpected(); }
+  void obey(const message_unexpected& what) { count_unexpected(what.by); }
+  void obey(const detail::mistake& made) { warn_once(made); }
   void obey(const log_line& line) { line.to(line.text); }
   void obey(stop_node how) { stop(how.abrupt); }
 
@@ -126,6 +129,8 @@ private:
   void add_subscriber(caf::actor who) {
     if (!who || std::ranges::find(subscribers_, who) != subscribers_.end())
       return;
+    detail::report_if_remote(*this, forget_type(who),
+                             [this](const detail::mistake& made) { warn_once(made); });
     watch_actor(*this, forget_type(who), [this](caf::actor_id id) { on_down(id); });
     subscribers_.push_back(std::move(who));
   }
@@ -190,13 +195,27 @@ private:
       hooks_.log(log_prefix(context_.node_name()) + detail::plainly_printed(what));
   }
 
-  /// Logs only the 1st, 2nd, 4th, 8th ... unexpected message, so that a faulty sender cannot fill
-  /// the log.
-  void count_unexpected() {
+  /// Of the messages without a known sender, it logs only the 1st, 2nd, 4th, 8th and so on.
+  void count_unexpected(const detail::mistake& by) {
     const auto count = ++unexpected_;
     shared_->board.update([&](status_notes& notes) { notes.unexpected_messages = count; });
-    if ((count & (count - 1)) == 0)
+    if (!by.subject.empty())
+      warn_once(by);
+    else if (std::has_single_bit(count))
       complain("unexpected messages so far: " + std::to_string(count));
+  }
+
+  /// Many short-lived actors must not fill the log. So beyond `subjects_max`, it logs only the 1st,
+  /// 2nd, 4th, 8th mistake and so on.
+  void warn_once(const detail::mistake& made) {
+    constexpr std::size_t subjects_max = 100;
+    if (made.subject.empty() || subjects_.contains(made.subject))
+      return;
+    if (subjects_.size() < subjects_max)
+      subjects_.insert(made.subject);
+    else if (!std::has_single_bit(++further_mistakes_))
+      return;
+    complain(made.subject + ": " + made.detail);
   }
 
   // -- stopping -----------------------------------------------------------------------------------
@@ -278,6 +297,8 @@ private:
   std::map<caf::actor_id, std::vector<member_id>> peers_;
   std::vector<caf::actor> subscribers_;
   std::uint64_t unexpected_ = 0;
+  std::set<std::string> subjects_; ///< of the mistakes in the log
+  std::uint64_t further_mistakes_ = 0;
   std::size_t alive_ = 0;
   bool stopping_ = false;
   bool broken_ = false;

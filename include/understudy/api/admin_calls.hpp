@@ -27,20 +27,24 @@ public:
   /// directory leaves. A durable node stays a member. It gives up its seat if a listener takes it,
   /// or if `min_voters` running voters remain. Then it stops as in `shut_down`, and the result is
   /// `kept_seat`. Until the cluster uses protocol version 8, it always keeps its seat.
-  auto step_aside(interval limit = {}) const { return end(detail::way_to_end::step_aside, limit); }
+  auto step_aside(any_interval limit = {}) const {
+    return end(detail::way_to_end::step_aside, limit);
+  }
 
   /// Leaves the cluster, and stops. The node serves until its successor has the seat, though
   /// `node::ready` is false. Then it refuses new calls with `stopped`, completes open calls, and
   /// leaves the roster. After `limit` (default: `monitor.leave_limit`) it stops anyway and reports
   /// the unfinished step. A second call during the leave gets the same result. The actors of
   /// `node::before_leave` finish first, here and in the two other ways to stop.
-  auto leave(interval limit = {}) const { return end(detail::way_to_end::leave, limit); }
+  auto leave(any_interval limit = {}) const { return end(detail::way_to_end::leave, limit); }
 
   /// Stops the node and keeps its seat, for a durable node that restarts later. The node transfers
   /// leadership, completes open calls, and refuses new calls with `stopped`. After `limit`
   /// (default: `monitor.leave_limit`) it stops with calls open. The result is `kept_seat`. For a
   /// node without a directory use `leave`, because the cluster would treat it as failed.
-  auto shut_down(interval limit = {}) const { return end(detail::way_to_end::shut_down, limit); }
+  auto shut_down(any_interval limit = {}) const {
+    return end(detail::way_to_end::shut_down, limit);
+  }
 
   /// Evicts a member permanently. It loses its rank, and its seat goes to the next member by rank.
   /// To rejoin, it must restart.

@@ -41,17 +41,18 @@ public:
         route_{route} {}
 
   /// See `caller::submit`.
-  template <command_of<M> C> auto submit(const C& what, interval deadline = {}) const {
+  template <command_of<M> C> auto submit(const C& what, any_interval deadline = {}) const {
     return call<typename C::reply>(detail::command_request<M>(what), true, deadline);
   }
-  template <command_of<M> C> auto submit_with_receipt(const C& what, interval deadline = {}) const {
+  template <command_of<M> C>
+  auto submit_with_receipt(const C& what, any_interval deadline = {}) const {
     return call<typename C::reply, answered<typename C::reply>>(detail::command_request<M>(what),
                                                                 true, deadline);
   }
 
   /// See `caller::submit_all`.
   template <command_range_of<M> Commands>
-  auto submit_all(const Commands& what, interval deadline = {}) const {
+  auto submit_all(const Commands& what, any_interval deadline = {}) const {
     using value = typename detail::item_of<Commands>::reply;
     using results = std::vector<expected<value>>;
     return defer<results>([requests = detail::routed(route_, detail::command_requests<M>(what)),
@@ -65,12 +66,12 @@ public:
 
   /// See `caller::query`.
   template <query_of<M> Q>
-  auto query(const Q& what, const read_options& how = {}, interval deadline = {}) const {
+  auto query(const Q& what, const read_options& how = {}, any_interval deadline = {}) const {
     return call<typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
   }
   template <query_of<M> Q>
   auto query_with_receipt(const Q& what, const read_options& how = {},
-                          interval deadline = {}) const {
+                          any_interval deadline = {}) const {
     return call<typename Q::reply, answered<typename Q::reply>>(detail::query_request<M>(what, how),
                                                                 false, deadline);
   }

@@ -291,24 +291,4 @@ inline void kill_urgently(const any_actor& whom) {
 
 } // namespace detail
 
-/// Calls `what` for each message that `self` has no handler for, in place of CAF's warning on the
-/// console. The sender of a request receives `unexpected_message`.
-template <class Self, class What> void on_unexpected(Self& self, What what) {
-#if UNDERSTUDY_CAF_1
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
-  self.set_default_handler([what](caf::scheduled_actor*, caf::message&) -> caf::skippable_result {
-    what();
-    return caf::make_error(caf::sec::unexpected_message);
-  });
-#pragma GCC diagnostic pop
-#else
-  self.set_default_handler(
-      [what](caf::scheduled_actor*, caf::message_view&) -> caf::result<caf::message> {
-        what();
-        return caf::sec::unexpected_message;
-      });
-#endif
-}
-
 } // namespace understudy

@@ -16,8 +16,11 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 
+#include <concepts>
+#include <functional>
 #include <future>
 #include <memory>
+#include <stop_token>
 #include <utility>
 #include <vector>
 
@@ -54,7 +57,7 @@ public:
   /// Only `outcome_unknown` leaves open whether it was applied.
   template <command_of<M> C>
   [[nodiscard]] std::future<expected<typename C::reply>> submit(const C& what,
-                                                                interval deadline = {}) const {
+                                                                any_interval deadline = {}) const {
     return call<typename C::reply>(detail::command_request<M>(what), true, deadline);
   }
 
@@ -62,7 +65,7 @@ public:
   /// copies.
   template <command_of<M> C>
   [[nodiscard]] std::future<expected<answered<typename C::reply>>>
-  submit_with_receipt(const C& what, interval deadline = {}) const {
+  submit_with_receipt(const C& what, any_interval deadline = {}) const {
     return call<typename C::reply, answered<typename C::reply>>(detail::command_request<M>(what),
                                                                 true, deadline);
   }
@@ -71,7 +74,7 @@ public:
   /// order of the commands, and each command succeeds or fails by itself. By default, a node
   /// refuses the commands beyond `session_window` with `overloaded`.
   template <command_range_of<M> Commands>
-  [[nodiscard]] auto submit_all(const Commands& what, interval deadline = {}) const {
+  [[nodiscard]] auto submit_all(const Commands& what, any_interval deadline = {}) const {
     using value = typename detail::item_of<Commands>::reply;
     std::future<std::vector<expected<value>>> results;
     auto calls = detail::calls_for<value>(*body_,
@@ -87,14 +90,15 @@ public:
   /// Queries the state machine with the consistency in `how`. The default is linearizable.
   template <query_of<M> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>>
-  query(const Q& what, const read_options& how = {}, interval deadline = {}) const {
+  query(const Q& what, const read_options& how = {}, any_interval deadline = {}) const {
     return call<typename Q::reply>(detail::query_request<M>(what, how), false, deadline);
   }
 
   /// Queries as `query` does. The reply includes the index that it reflects and the data's age.
   template <query_of<M> Q>
   [[nodiscard]] std::future<expected<answered<typename Q::reply>>>
-  query_with_receipt(const Q& what, const read_options& how = {}, interval deadline = {}) const {
+  query_with_receipt(const Q& what, const read_options& how = {},
+                     any_interval deadline = {}) const {
     return call<typename Q::reply, answered<typename Q::reply>>(detail::query_request<M>(what, how),
                                                                 false, deadline);
   }
@@ -106,14 +110,45 @@ public:
   }
 
   /// Sends `who` all changes from the index `from` on. Each `change_batch<M>` is a request, and the
-  /// next one follows when `who` has replied. The subscription ends with `who`, with a failure, or
-  /// with an exit message to the returned actor.
+  /// next one follows when `who` has replied. After a failure, or an error from `who`, a last batch
+  /// follows. The subscription also ends with `who`, or with an exit message to the returned actor.
   caf::actor subscribe_to_changes(log_index from, const receiver_of<change_batch<M>>& who) const {
-    if constexpr (!detail::are_messages<detail::message_list<change_batch<M>>>)
-      return {};
-    else
-      return body_->system.template spawn<detail::change_sender<M>>(
-          std::make_shared<watch_cursor>(body_, from, route_), who.actor());
+    return who.actor() ? send_changes(who.actor(), from, {}) : caf::actor{};
+  }
+
+  /// Sends `who` the request `(what, reply)`, and then all later changes as `subscribe_to_changes`
+  /// does. If the node has lost changes that `who` needs, `who` gets a new reply instead.
+  template <query_of<M> Q, std::convertible_to<receiver_of<change_batch<M>>> Handle>
+    requires std::convertible_to<Handle, caf::actor>
+             || std::constructible_from<caf::typed_actor<handles<void, Q, typename Q::reply>>,
+                                        Handle>
+  caf::actor follow(const Q& what, const Handle& who) const {
+    const auto pass = [what](detail::subscription_actor& by, typename Q::reply state) {
+      by.pass(what, std::move(state));
+    };
+    const auto to = receiver_of<change_batch<M>>{who}.actor();
+    return to ? send_changes(to, {}, order_with_state(what, pass)) : caf::actor{};
+  }
+
+  /// `follow` for callbacks, which run on `on`, one at a time. With `{}` as the executor they run
+  /// on CAF's scheduler, and must not block. After a stop request or an exception, a last batch
+  /// follows.
+  template <query_of<M> Q>
+  void follow(const executor& on, const Q& what, std::function<void(typename Q::reply)> on_state,
+              std::function<void(const change_batch<M>&)> on_changes,
+              const std::stop_token& stop = {}) const {
+    const auto take = std::make_shared<decltype(on_state)>(std::move(on_state));
+    auto terms = order_with_state(
+        what, [on, take](detail::subscription_actor& by, typename Q::reply state) {
+          by.call(on, [take, own = std::make_shared<typename Q::reply>(std::move(state))] {
+            (*take)(std::move(*own));
+          });
+        });
+    terms.on = on;
+    terms.on_changes = [shared = std::make_shared<decltype(on_changes)>(std::move(on_changes))](
+                           const change_batch<M>& batch) { (*shared)(batch); };
+    terms.stop = stop;
+    send_changes({}, {}, std::move(terms));
   }
 
   /// Begins to stop. Open calls get a result, and new calls fail with `stopped`. The future is set
@@ -148,6 +183,25 @@ protected:
   }
 
 private:
+  template <class Q, class Pass>
+  [[nodiscard]] static detail::change_order<M> order_with_state(const Q& what, Pass pass) {
+    const auto decode = [pass](detail::subscription_actor& by, const bytes& encoded) {
+      return decode_reply_as<typename Q::reply>(encoded).map(
+          [&](typename Q::reply&& state) { pass(by, std::move(state)); });
+    };
+    return {.query = detail::query_request<M>(what, {}), .pass_state = decode};
+  }
+
+  caf::actor send_changes(caf::actor to, log_index from, detail::change_order<M> terms) const {
+    if constexpr (!detail::are_messages<detail::message_list<change_batch<M>>>) {
+      return {};
+    } else {
+      terms.cursor = std::make_shared<watch_cursor>(body_, from, route_);
+      return body_->system.template spawn<detail::change_sender<M>>(
+          body_->mistakes(), std::move(to), std::move(terms));
+    }
+  }
+
   std::shared_ptr<const node_body> body_;
   detail::member_route route_;
 };

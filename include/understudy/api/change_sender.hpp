@@ -2,20 +2,25 @@
 #pragma once
 
 /// \file
-/// Sends the changes of a state machine to an actor, one batch at a time.
+/// Sends the changes of a state machine to an actor or a callback, one batch at a time.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/subscription_actor.hpp>
 #include <understudy/api/watcher.hpp>
 #include <understudy/change.hpp>
 #include <understudy/core/errors.hpp>
 
+#include <chrono>
+#include <functional>
 #include <memory>
+#include <optional>
+#include <stop_token>
 #include <utility>
 #include <vector>
 
 namespace understudy {
 
-/// The message of `caller::subscribe_to_changes`.
+/// The message of `caller::subscribe_to_changes` and of `caller::follow`.
 template <state_machine M> struct change_batch {
   std::vector<change<M>> changes = {}; ///< in log order; empty only in the last message
   log_index next = {};                 ///< the index at which a new subscription continues
@@ -24,53 +29,107 @@ template <state_machine M> struct change_batch {
 
 namespace detail {
 
-/// Sends each batch as a request, and fetches the next batch after the reply. It is not a handle of
-/// the node.
-template <state_machine M> class change_sender final : public caf::event_based_actor {
-public:
-  change_sender(caf::actor_config& config, std::shared_ptr<watch_cursor> from, caf::actor to)
-      : caf::event_based_actor(config), cursor_{std::move(from)}, to_{std::move(to)} {}
+template <state_machine M> struct change_order {
+  std::shared_ptr<watch_cursor> cursor = nullptr;
 
-  caf::behavior make_behavior() override {
-    if (!to_)
-      return {};
-    watch_actor(*this, forget_type(to_), [this](caf::actor_id) { quit(); });
-    fetch();
-    return {[this](change_batch<M>& batch) { pass_on(batch); }};
-  }
+  // For `follow`: the query that begins the subscription, and again after `history_lost`.
+  expected<request_body> query = {};
+  std::function<expected<void>(subscription_actor&, const bytes& reply)> pass_state = {};
+
+  // For callbacks.
+  executor on = {};
+  std::function<void(const change_batch<M>&)> on_changes = {};
+  std::stop_token stop = {};
+};
+
+/// Fetches the next batch after the subscriber's reply.
+template <state_machine M> class change_sender final : public subscription_actor {
+public:
+  change_sender(caf::actor_config& config, mistake_log log, caf::actor to, change_order<M> what)
+      : subscription_actor{config, std::move(log), std::move(to), "the changes"},
+        order_{std::move(what)}, next_{order_.cursor->position()} {}
 
   void on_exit() override {
-    cursor_ = nullptr;
-    to_ = nullptr;
+    on_stop_.reset();
+    order_ = {};
+    subscription_actor::on_exit();
   }
 
   [[nodiscard]] const char* name() const override { return "understudy.change_sender"; }
 
 private:
-  void fetch() {
-    const auto arrived = [self = forget_type(ctrl())](typename watcher<M>::batch got) {
-      post_from_outside(self, got ? change_batch<M>{.changes = std::move(*got)}
-                                  : change_batch<M>{.ended = std::move(got.error())});
-    };
-    read_changes<M>(*cursor_, watcher<M>::wait_default, arrived);
+  using changes = typename watcher<M>::batch;
+
+  static constexpr std::chrono::milliseconds retry_pause{100};
+
+  void begin() override {
+    if (order_.stop.stop_possible()) // the callback keeps this actor running
+      on_stop_.emplace(order_.stop,
+                       std::bind_front(in_actor<bool>([this](bool) { end_if_stopped(); }), true));
+    proceed();
   }
 
-  void pass_on(change_batch<M>& batch) {
-    batch.next = cursor_->position();
-    const auto code = batch.ended.code;
-    if (!batch.changes.empty()) {
-      ask(this, to_, caf::infinite, std::move(batch))
-          .then([this] { fetch(); }, [this](caf::error& why) { quit(std::move(why)); });
-    } else if (code == errc::none || watch_cursor::is_passing(code)) {
-      fetch();
-    } else {
-      post_from_outside(forget_type(to_), std::move(batch));
-      quit();
-    }
+  void end_if_stopped() {
+    if (order_.stop.stop_requested() && !is_waiting())
+      end({errc::stopped, "the subscriber has requested a stop"});
   }
 
-  std::shared_ptr<watch_cursor> cursor_;
-  caf::actor to_;
+  void proceed() override {
+    next_ = order_.cursor->position();
+    if (order_.stop.stop_requested())
+      end_if_stopped();
+    else if (needs_state_)
+      order_.cursor->restart(order_.query,
+                             in_actor<expected<bytes>>([this](const auto& got) { on_state(got); }));
+    else
+      read_changes<M>(*order_.cursor, watcher<M>::wait_default,
+                      in_actor<changes>([this](changes got) { on_changes(std::move(got)); }));
+  }
+
+  void on_state(const expected<bytes>& got) {
+    const auto passed
+        = got.and_then([&](const bytes& reply) { return order_.pass_state(*this, reply); });
+    needs_state_ = !passed;
+    if (!passed)
+      on_failure(passed.error());
+  }
+
+  void on_changes(changes got) {
+    if (got && !got->empty())
+      send({std::move(*got), order_.cursor->position()});
+    else if (got || watch_cursor::is_passing(got.error().code))
+      proceed();
+    else
+      on_failure(got.error());
+  }
+
+  void on_failure(const failure& why) {
+    const bool can_pass = why.code == errc::history_lost || why.code == errc::overloaded
+                          || watch_cursor::is_passing(why.code);
+    if (!order_.pass_state || !can_pass)
+      return end(why);
+    needs_state_ = needs_state_ || why.code == errc::history_lost;
+    post_to_self_at(*this, clock().now() + retry_pause, actor_task{[this] { proceed(); }});
+  }
+
+  void send(change_batch<M> batch) {
+    if (order_.on_changes)
+      call(order_.on, std::bind_front(order_.on_changes, std::move(batch)));
+    else
+      pass(std::move(batch));
+  }
+
+  void send_last(failure why) override { send({.next = next_, .ended = std::move(why)}); }
+
+  void end(failure why) {
+    send_last(std::move(why));
+    quit();
+  }
+
+  change_order<M> order_;
+  log_index next_; ///< the subscriber has handled all changes before it
+  bool needs_state_ = order_.pass_state != nullptr;
+  std::optional<std::stop_callback<std::function<void()>>> on_stop_;
 };
 
 } // namespace detail

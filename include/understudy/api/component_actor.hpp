@@ -6,10 +6,14 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/component_messages.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/part_link.hpp>
 #include <understudy/api/parts.hpp>
 
+#include <atomic>
 #include <chrono>
+#include <concepts>
+#include <cstdint>
 #include <future>
 #include <memory>
 #include <stdexcept>
@@ -60,8 +64,14 @@ public:
       : link_{context}, actor_{start(spawn, link_)}, self_{actor_->home_system(), true} {
     auto reason = std::make_shared<std::promise<caf::error>>();
     ended_ = reason->get_future();
-    actor_->attach_functor([reason, nudge = context.nudge](const caf::error& why) {
+    actor_->attach_functor([reason, nudge = context.nudge, open = open_,
+                            waiter = self_.address()](const caf::error& why) {
       reason->set_value(why);
+      // CAF 0.17 never replies for a promise that the actor has left open.
+      if (const auto to = caf::actor_cast<any_actor>(waiter); to && *open != 0)
+        to->enqueue(detail::envelope(caf::make_message_id(open->load()), nullptr,
+                                     caf::make_error(caf::sec::request_receiver_down)),
+                    nullptr);
       nudge();
     });
   }
@@ -74,15 +84,24 @@ public:
     ended_.wait();
   }
 
-  template <class N> void on(N& what, instant, part_outbox& out) { call(out, std::move(what)); }
+  /// An error of the actor is the reply to the call.
+  void on(std::same_as<local_call> auto& what, instant, part_outbox& out) {
+    const auto id = what.id;
+    if (const auto why = call(out, true, std::move(what)))
+      out.tell(local_answer{id, tl::unexpected{as_failure(why)}});
+  }
+
+  template <class N> void on(N& what, instant, part_outbox& out) {
+    call(out, link_.context().is_added, std::move(what));
+  }
 
   /// `first` is the sender of a peer message, or `outbound` before a notice.
   template <class First, class M> void on(First first, M& what, instant, part_outbox& out) {
-    call(out, first, std::move(what));
+    call(out, is_peer_message<M>, first, std::move(what));
   }
 
   template <class M> void on(outbound, member_id to, M& what, instant, part_outbox& out) {
-    call(out, outbound{}, to, std::move(what));
+    call(out, true, outbound{}, to, std::move(what));
   }
 
   void wake(instant, outbox&) {}
@@ -109,20 +128,35 @@ private:
     throw std::runtime_error{"its actor has ended" + (why ? ": " + to_string(why) : "")};
   }
 
-  template <class... Message> void call(part_outbox& out, Message... message) {
+  /// Returns the actor's error if `may_fail`. Otherwise an error stops the node, because the
+  /// built-in components rely on each notice.
+  template <class... Message> caf::error call(part_outbox& out, bool may_fail, Message... message) {
+    auto request = ask(self_, actor_, caf::infinite, std::move(message)...);
+#if !UNDERSTUDY_CAF_1
+    *open_ = request.id().integer_value();
+#endif
     check_alive();
     caf::error problem;
-    ask(self_, actor_, caf::infinite, std::move(message)...)
-        .receive([] {}, [&](caf::error& why) { problem = std::move(why); });
-    if (problem)
-      throw std::runtime_error{"its actor did not handle a message: " + to_string(problem)};
+    std::move(request).receive([] {}, [&](caf::error& why) { problem = std::move(why); });
+    *open_ = 0;
     out = link_.take(false);
+    if (!problem || problem == caf::sec::unexpected_response) // the handler has returned a value
+      return {};
+    if (!may_fail)
+      throw std::runtime_error{"its actor did not handle a message: " + to_string(problem)};
+    if (const auto& warn = link_.context().warn)
+      warn(detail::actor_text(forget_type(actor_)) + " has returned an error in its part",
+           detail::error_text(problem));
+    return problem;
   }
 
   part_link link_;
   caf::actor actor_;
   caf::scoped_actor self_;
   std::shared_future<caf::error> ended_;
+  /// The id of the reply that `self_` waits for, or 0.
+  std::shared_ptr<std::atomic<std::uint64_t>> open_
+      = std::make_shared<std::atomic<std::uint64_t>>();
 };
 
 /// Returns the source of a part for `in_front_of`, `in_place_of` or `added`. Each node calls

@@ -9,6 +9,7 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/contact.hpp>
 #include <understudy/api/leave_result.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/result_slot.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -94,6 +95,9 @@ struct node_body : std::enable_shared_from_this<node_body> {
   void note_host(const void* host, std::vector<std::string> remarks, bool has_one_version) const;
   /// Returns null for a client.
   [[nodiscard]] std::shared_ptr<detail::state_checks> checks() const;
+
+  /// Returns a function that logs mistakes of the application. It is not a handle of the node.
+  [[nodiscard]] detail::mistake_log mistakes() const;
 
   void subscribe(caf::actor who, bool with_state = false) const;
   void before_leave(const caf::actor& who, interval limit) const;

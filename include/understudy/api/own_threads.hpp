@@ -9,6 +9,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/tools/thread_room.hpp>
 
+#include <concepts>
 #include <functional>
 #include <memory>
 #include <system_error>
@@ -16,12 +17,25 @@
 
 namespace understudy::detail {
 
+/// Starts `body()` or `body(self)` as an actor. It is passed as an argument, because CAF 0.17
+/// starts a function without arguments through a null pointer, at which a checked libstdc++ aborts.
+template <caf::spawn_options Options = caf::no_spawn_options, class Body>
+void spawn_body(caf::actor_system& system, Body body) {
+  const auto run = []([[maybe_unused]] caf::event_based_actor* self, Body own) {
+    if constexpr (std::invocable<Body&>)
+      return own();
+    else
+      return own(self);
+  };
+  system.spawn<Options>(run, std::move(body));
+}
+
 /// Returns false if no thread can start. `task` is then unchanged.
 [[nodiscard]] inline bool try_in_thread(caf::actor_system& system, std::function<void()>& task) {
   const auto shared = std::make_shared<std::function<void()>>(std::exchange(task, nullptr));
   try {
     const auto alone = thread_room::lock();
-    system.spawn<caf::detached>([shared] { std::exchange(*shared, nullptr)(); });
+    spawn_body<caf::detached>(system, [shared] { std::exchange(*shared, nullptr)(); });
     return true;
   } catch (const std::system_error&) {
 #if !UNDERSTUDY_CAF_1 // it has counted the actor and its thread, and would wait for both for ever
@@ -36,7 +50,7 @@ namespace understudy::detail {
 /// Runs a task that may block.
 inline void run_in_thread(caf::actor_system& system, std::function<void()> task) {
   if (!try_in_thread(system, task))
-    system.spawn([task = std::move(task)]() mutable { std::exchange(task, nullptr)(); });
+    spawn_body(system, [task = std::move(task)]() mutable { std::exchange(task, nullptr)(); });
 }
 
 /// Starts an actor. CAF 0.17 never destroys one whose thread fails to start, so a trial comes

@@ -6,6 +6,9 @@
 
 #include <understudy/parts/part_port.hpp>
 
+#include <algorithm>
+#include <concepts>
+#include <iterator>
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -44,6 +47,15 @@ public:
   void carry_out(outbox all) const {
     all.wake_at.reset();
     write([&](part_outbox& out) { out.append(std::move(all)); });
+  }
+
+  /// Also hands the passed messages to the built-in component.
+  void carry_out(std::derived_from<part_outbox> auto all) const {
+    all.wake_at.reset();
+    write([&](part_outbox& out) {
+      std::ranges::move(all.passed, std::back_inserter(out.passed));
+      out.append(std::move(all));
+    });
   }
 
 private:

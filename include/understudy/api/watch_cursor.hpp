@@ -46,6 +46,10 @@ public:
   /// See `watcher::next`.
   void next(interval wait, reader to);
 
+  /// Runs `query`, passes its reply to `then`, and continues after the entries that it reflects. No
+  /// `next` may be open.
+  void restart(expected<request_body> query, result_taker<bytes> then);
+
   /// Returns true if a later `next` can succeed after this failure.
   [[nodiscard]] static bool is_passing(errc code) {
     return code == errc::stale || code == errc::no_leader || code == errc::timed_out;
@@ -54,6 +58,9 @@ public:
   [[nodiscard]] log_index position() const { return position_; }
 
 private:
+  /// Returns a slot that runs `then` outside the event loop, and outlasts a reentry of the node.
+  [[nodiscard]] call_slot slot_for(const node_body* body, bool sets_future,
+                                   std::function<void(expected<reply>&&)> then);
   void ask(instant until, reader to, bool at_leader = false);
   [[nodiscard]] std::size_t reply_bytes(bool at_leader) const;
   void take(expected<reply>&& result, instant until, reader to, bool at_leader);

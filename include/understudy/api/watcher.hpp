@@ -51,14 +51,14 @@ public:
   /// Returns the next changes as soon as there are any, or an empty batch after `wait`. A failure
   /// skips no change. docs/reference/state-machines.md lists the failures. The call continues if
   /// the watcher is destroyed, and ends with its node or client.
-  [[nodiscard]] std::future<batch> next(interval wait = wait_default) {
+  [[nodiscard]] std::future<batch> next(any_interval wait = wait_default) {
     std::future<batch> result;
     detail::read_changes<M>(*cursor_, wait, detail::fulfiller_of(result), true);
     return result;
   }
 
   /// `next` for a callback or a coroutine, which runs on `on`.
-  auto async_next(executor on, interval wait = wait_default) {
+  auto async_next(executor on, any_interval wait = wait_default) {
     auto begin = [cursor = cursor_, wait]<class Then>(Then then) {
       detail::read_changes<M>(*cursor, wait, std::move(then));
     };

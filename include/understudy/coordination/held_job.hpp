@@ -9,8 +9,10 @@
 #include <understudy/coordination/lease_calls.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/library_message.hpp>
+#include <understudy/structures/checks.hpp>
 #include <understudy/structures/queue.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <future>
@@ -117,11 +119,12 @@ public:
   }
 
   /// Counts the attempt. The next attempt can begin after `delay`, by default the job's backoff.
-  std::future<expected<void>> retry(interval delay = {}) const {
-    return detail::as_future<void>(ender({kind::retry, delay}));
+  std::future<expected<void>> retry(any_interval delay = {}) const {
+    return detail::as_future<void>(ender({kind::retry, std::min<interval>(delay, duration_max)}));
   }
-  auto async_retry(executor on, interval delay = {}) const {
-    return detail::as_deferred<void>(std::move(on), ender({kind::retry, delay}));
+  auto async_retry(executor on, any_interval delay = {}) const {
+    return detail::as_deferred<void>(std::move(on),
+                                     ender({kind::retry, std::min<interval>(delay, duration_max)}));
   }
 
   /// Makes the job failed, and stores the first 4,096 bytes of the reason. In version 1 of the
@@ -134,11 +137,13 @@ public:
   }
 
   /// Returns the job without counting the attempt. A `delay` needs version 2 of the queue.
-  std::future<expected<void>> put_back(interval delay = {}) const {
-    return detail::as_future<void>(ender({kind::put_back, delay}));
+  std::future<expected<void>> put_back(any_interval delay = {}) const {
+    return detail::as_future<void>(
+        ender({kind::put_back, std::min<interval>(delay, duration_max)}));
   }
-  auto async_put_back(executor on, interval delay = {}) const {
-    return detail::as_deferred<void>(std::move(on), ender({kind::put_back, delay}));
+  auto async_put_back(executor on, any_interval delay = {}) const {
+    return detail::as_deferred<void>(
+        std::move(on), ender({kind::put_back, std::min<interval>(delay, duration_max)}));
   }
 
 private:

@@ -84,9 +84,10 @@ void begin_order(lease_handler& at, const typename Order::request& what,
 class lease_calls {
 public:
   lease_calls(caf::actor_system& in, const lease_source& from)
-      : system_{&in}, handler_{handler_for(in, from)} {}
+      : system_{&in}, handler_{handler_for(in, from)}, mistakes_{from.body->mistakes()} {}
 
   [[nodiscard]] caf::actor_system& system() const { return *system_; }
+  [[nodiscard]] const understudy::detail::mistake_log& mistakes() const { return mistakes_; }
 
   template <class Order>
   [[nodiscard]] auto future(const typename Order::request& what,
@@ -107,6 +108,7 @@ public:
 private:
   caf::actor_system* system_;
   std::shared_ptr<lease_handler> handler_;
+  understudy::detail::mistake_log mistakes_;
 };
 
 } // namespace understudy::structures::detail

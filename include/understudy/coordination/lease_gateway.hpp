@@ -6,6 +6,7 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/api/receiver.hpp>
 #include <understudy/coordination/lease_calls.hpp>
@@ -47,7 +48,9 @@ namespace understudy::structures::detail {
 template <class... Orders> class lease_gateway final : public caf::event_based_actor {
 public:
   lease_gateway(caf::actor_config& config, lease_calls calls)
-      : caf::event_based_actor(config), calls_{std::move(calls)} {}
+      : caf::event_based_actor(config), calls_{std::move(calls)} {
+    understudy::detail::tolerate_mistakes(*this, calls_->mistakes());
+  }
 
   caf::behavior make_behavior() override {
     using types

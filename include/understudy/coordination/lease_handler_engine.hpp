@@ -54,6 +54,10 @@ public:
   /// Begins the wait of an application. Thread-safe.
   void wait(std::shared_ptr<lease_order> order, const contender_terms& terms,
             std::stop_token stop) {
+    if (terms.wait < interval{0})
+      source_.body->mistakes()(
+          {"a request for a lock or a job has a negative `wait`, which counts as 0",
+           "a time above 292 years overflows, so write interval::max()"});
     agenda_->post([self = shared_from_this(), order = std::move(order), terms,
                    stop = std::move(stop)] { self->admit(order, terms, stop); },
                   lease_agenda::lane::routine);

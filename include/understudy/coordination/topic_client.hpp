@@ -54,14 +54,15 @@ public:
         stop);
   }
 
-  /// Sends `who` each batch as a request, and the next batch after its reply. The subscription also
-  /// ends with `who`, or with an exit message to the returned actor.
+  /// Sends `who` each batch as a request, and the next batch after its reply. After an error from
+  /// `who`, a last batch follows. The subscription also ends with `who`, or with an exit message to
+  /// the returned actor.
   caf::actor subscribe(const topic_request& what, const receiver_of<batch>& who) const {
     using namespace understudy::detail;
     if constexpr (!are_messages<message_list<batch>>)
       return {};
     else
-      return subscribe_actor(order_of(what), from_.body().system, who.actor(), ask_with);
+      return subscribe_actor(order_of(what), from_.body().system, who.actor(), pass);
   }
 
 private:
@@ -71,7 +72,8 @@ private:
     using enum understudy::detail::topic_origin;
     return {std::make_shared<understudy::detail::topic_feed>(from_.body(), from_.route()),
             {{what.topic, what.after, what.from_oldest ? oldest : now}, what.progress},
-            decode};
+            decode,
+            from_.body().mistakes()};
   }
 
   static expected<std::shared_ptr<const void>> decode(const understudy::detail::shared_event& one) {
@@ -87,11 +89,8 @@ private:
             std::move(from.interrupted), std::move(from.ended)};
   }
 
-  static void ask_with(caf::event_based_actor& self, const caf::actor& to, event_batch got,
-                       std::function<void()> then) {
-    ask(&self, to, caf::infinite, typed(std::move(got)))
-        .then([then = std::move(then)] { then(); },
-              [&self](caf::error& why) { self.quit(std::move(why)); });
+  static void pass(understudy::detail::subscription_actor& by, event_batch got) {
+    by.pass(typed(std::move(got)));
   }
 
   caller<topics<Payload>> from_;

@@ -13,7 +13,9 @@
 #include <algorithm>
 #include <chrono>
 #include <compare>
+#include <concepts>
 #include <cstdint>
+#include <ratio>
 
 namespace understudy {
 
@@ -23,10 +25,47 @@ using instant = std::chrono::steady_clock::time_point;
 /// A length of time.
 using interval = std::chrono::nanoseconds;
 
-/// Returns the end of a caller's timeout. Shortens it to a century, so that the sum cannot
-/// overflow.
+namespace detail {
+
+/// The longest time that a call takes. Its sum with an `instant` cannot overflow.
+inline constexpr interval century = std::chrono::years{100};
+
+} // namespace detail
+
+/// A parameter that takes a duration in any unit, and shortens it to a century. An `interval` would
+/// overflow beyond 292 years, as with `std::chrono::hours::max()`.
+class any_interval {
+public:
+  constexpr any_interval() = default;
+
+  template <class Rep, class Period>
+    requires std::convertible_to<std::chrono::duration<Rep, Period>, interval>
+  constexpr any_interval(std::chrono::duration<Rep, Period> length) {
+    const std::chrono::duration<long double, std::nano> wide = length;
+    value_ = wide >= interval::max()   ? interval::max()
+             : wide <= interval::min() ? interval::min()
+                                       : interval{length};
+  }
+
+  /// For a class of the application that converts to an `interval`.
+  template <class T>
+    requires std::convertible_to<const T&, interval>
+  constexpr any_interval(const T& length) : any_interval{static_cast<interval>(length)} {}
+
+  constexpr operator interval() const {
+    return std::clamp(value_, -detail::century, detail::century);
+  }
+
+  /// Returns the nearest `interval`, even beyond a century.
+  [[nodiscard]] constexpr interval nearest() const { return value_; }
+
+private:
+  interval value_{0};
+};
+
+/// Returns the end of a caller's timeout, which is at most a century away.
 [[nodiscard]] constexpr instant end_of_wait(instant now, interval timeout) {
-  return now + std::clamp<interval>(timeout, {}, std::chrono::years{100});
+  return now + std::clamp<interval>(timeout, {}, detail::century);
 }
 
 /// Replicated time: the total time for which the cluster has had a leader since its founding.

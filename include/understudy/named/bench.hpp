@@ -121,7 +121,7 @@ public:
   // -- time ---------------------------------------------------------------------------------------
 
   /// Moves log time and the clock of CAF. Each timer, pause and timeout ends at its exact time.
-  expected<void> advance(interval length) { return bench_->advance(length); }
+  expected<void> advance(any_interval length) { return bench_->advance(length); }
 
   [[nodiscard]] log_time now() const { return bench_->now(); }
 
@@ -137,8 +137,8 @@ public:
 
   /// Succeeds if the message is accepted. It has no caller, and its handler may still be waiting.
   template <structures::actor_kind K, class Message>
-  [[nodiscard]] expected<void> send(std::string_view name, const Message& what, interval delay = {},
-                                    structures::idempotency_key key = {}) {
+  [[nodiscard]] expected<void> send(std::string_view name, const Message& what,
+                                    any_interval delay = {}, structures::idempotency_key key = {}) {
     return structures::detail::read_answer<void>(
         bench_->send(structures::detail::try_letter<K>(name, what, delay, key), false, key));
   }
@@ -154,7 +154,7 @@ public:
   template <structures::actor_kind K, query_of<K> Q>
   [[nodiscard]] expected<typename Q::reply> wait_for_change(std::string_view name, const Q& what,
                                                             const typename Q::reply& known,
-                                                            interval limit) {
+                                                            any_interval limit) {
     return bench_->ask(structures::detail::try_query<K>(name, what, {}, &known, limit))
         .and_then(decode_reply_as<typename Q::reply>);
   }

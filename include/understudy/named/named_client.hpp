@@ -97,7 +97,7 @@ template <class K, class M>
   if (key && key->empty())
     return fail(errc::rejected, "the idempotency key is empty");
   try {
-    return encode_letter<K>(name, what, std::max(delay, interval{0}), wire::item_order::sorted);
+    return encode_letter<K>(name, what, valid_delay(delay), wire::item_order::sorted);
   } catch (const std::exception& e) {
     return fail(errc::rejected, std::string{"the message cannot be encoded: "} + e.what());
   }
@@ -184,7 +184,7 @@ public:
   /// After `timeout` a message fails with `outcome_unknown`, or with `timed_out` if it was not
   /// sent.
   named_client(caf::actor_system& system, const caller<mailboxes>& from,
-               interval timeout = std::chrono::minutes{2})
+               any_interval timeout = std::chrono::minutes{2})
       : from_{from}, sender_{detail::sender_for(system, from)}, timeout_{timeout} {}
 
   /// Returns a handle for `request` and `send`. It stays valid when the name moves.
@@ -212,14 +212,15 @@ public:
   /// Succeeds once the message is accepted. It enters its mailbox after `delay`, or now if that is
   /// negative. A later `request` with the same message and key fetches the reply.
   template <actor_kind K, class M>
-  [[nodiscard]] std::future<expected<void>>
-  send(std::string_view name, const M& what, interval delay = {}, idempotency_key key = {}) const {
+  [[nodiscard]] std::future<expected<void>> send(std::string_view name, const M& what,
+                                                 any_interval delay = {},
+                                                 idempotency_key key = {}) const {
     return detail::as_future<void>(
         sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
   template <actor_kind K, class M>
-  auto async_send(executor on, std::string_view name, const M& what, interval delay = {},
+  auto async_send(executor on, std::string_view name, const M& what, any_interval delay = {},
                   idempotency_key key = {}) const {
     return detail::as_deferred<void>(
         std::move(on), sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
@@ -246,14 +247,14 @@ public:
   template <actor_kind K, query_of<K> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>>
   wait_for_change(std::string_view name, const Q& what, const typename Q::reply& known,
-                  interval limit, const std::stop_token& stop = {}) const {
+                  any_interval limit, const std::stop_token& stop = {}) const {
     return detail::as_future<typename Q::reply>(
         asking<typename Q::reply>(detail::try_query<K>(name, what, {}, &known, limit), stop));
   }
 
   template <actor_kind K, query_of<K> Q>
   auto async_wait_for_change(executor on, std::string_view name, const Q& what,
-                             const typename Q::reply& known, interval limit,
+                             const typename Q::reply& known, any_interval limit,
                              const std::stop_token& stop = {}) const {
     return detail::as_deferred<typename Q::reply>(
         std::move(on),

@@ -196,7 +196,8 @@ private:
   }
 
   void probe_threads() override {
-    system().spawn([this, tell = teller()] { tell([this] { host_->on_probe(clock().now()); }); });
+    understudy::detail::spawn_body(
+        system(), [this, tell = teller()] { tell([this] { host_->on_probe(clock().now()); }); });
   }
 
   [[nodiscard]] lease_state lease() const override { return {lease_.time_left(), *plan_->lapses}; }
@@ -223,7 +224,8 @@ private:
     if (why == unfitness::lacks_threads) {
       warn("no actor has got a thread within handle_limit, so all names move");
       plan_->admission->is_unfit = true;
-      system().spawn([admission = plan_->admission] { admission->is_unfit = false; });
+      understudy::detail::spawn_body(
+          system(), [admission = plan_->admission] { admission->is_unfit = false; });
     } else if (why == unfitness::node_stalls) {
       warn("the node applies no entries, so all names move until it has caught up");
       plan_->admission->has_stalled = true;

@@ -189,7 +189,7 @@ template <class Handler> [[nodiscard]] detail::blocking_handler<Handler> blockin
 ///
 /// A message is open until its handler returns a reply or fulfills its promise. The state, the
 /// reply, the timers and all calls of `send`, `submit` and `erase` then commit together. An error
-/// discards them. A negative delay counts as 0.
+/// discards them. A negative delay counts as 0, and a longer one than `duration_max` as that.
 ///
 /// `K` is an `actor_kind`, but may still be incomplete where it declares its handlers.
 template <class K> class named {
@@ -218,9 +218,9 @@ public:
 
   /// Sends a message after `delay`, also to this name. Without an open message, it ends the actor.
   template <actor_kind To = K, class M>
-  void send(std::string_view to, const M& what, interval delay = {}) const {
+  void send(std::string_view to, const M& what, any_interval delay = {}) const {
     if (auto* effects = own_->effects_of("send"))
-      effects->letters.push_back(letter<To>(to, what, std::max(delay, interval{0})));
+      effects->letters.push_back(letter<To>(to, what, detail::valid_delay(delay)));
   }
 
   /// Applies a command in the entry that stores the result of the open message. `To` is the
@@ -236,9 +236,9 @@ public:
 
   /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key
   /// has 1 to 256 bytes.
-  template <class M> void set_timer(std::string_view key, const M& what, interval delay) const {
+  template <class M> void set_timer(std::string_view key, const M& what, any_interval delay) const {
     own_->change_timer("set_timer", {std::string{key}, letter<K>(name(), what, {}).body,
-                                     std::max(delay, interval{0})});
+                                     detail::valid_delay(delay)});
   }
 
   /// The message of the timer never arrives, even if it already waits in the mailbox.
@@ -259,7 +259,7 @@ public:
   /// the first of its mailbox, its changes and its reply are discarded, and no attempt counts.
   ///
   /// The handler must still end the message. It can return or deliver the result for that.
-  caf::error retry_later(interval pause) const {
+  caf::error retry_later(any_interval pause) const {
     if (auto* effects = own_->effects_of("retry_later"))
       effects->again = {.pause = pause, .is_deferral = true};
     return as_caf_error({errc::rejected, "the message runs again later"});

@@ -13,6 +13,7 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/named/host_link.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
@@ -37,10 +38,7 @@ namespace understudy::structures::detail {
 
 /// Returns the text of an error for a caller or the log.
 [[nodiscard]] inline std::string reason_of(const caf::error& why) {
-  if (why == caf::error{})
-    return "the actor has quit";
-  const auto known = as_failure(why);
-  return known.detail.empty() ? std::string{to_string(known.code)} : known.detail;
+  return why == caf::error{} ? "the actor has quit" : understudy::detail::error_text(why);
 }
 
 /// All fields are empty between two messages.

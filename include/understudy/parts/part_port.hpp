@@ -13,6 +13,7 @@
 #include <bitset>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -28,6 +29,9 @@ struct part_context {
   forwarder_options forwarder = {};
   /// Makes the node call the part's `settle` soon. Thread-safe. Empty in the simulator.
   std::function<void()> nudge = {};
+  bool is_added = false; ///< the part receives only copies of notices
+  /// Logs "subject: detail", once for each subject. Thread-safe. Empty in the simulator.
+  std::function<void(std::string subject, std::string detail)> warn = {};
 };
 
 /// Marks the handlers for messages that the built-in component sends.

@@ -32,6 +32,7 @@ public:
   running_part(node_part recipe, part_context context, part_refusals::counter count = {})
       : recipe_{std::move(recipe)}, context_{std::move(context)},
         refusals_{context_.forwarder.calls.retry_after, std::move(count)} {
+    context_.is_added = recipe_.place == part_place::added;
     // A puller in such a part would never learn that a query needs fresh data.
     if (recipe_.replaces && !lists().in.has(sibling_message{keep_fresh{}}))
       context_.puller.idle_wait = {};

@@ -211,6 +211,13 @@ UNDERSTUDY_SEAM void node_body::wake_replica() const {
   post_from_outside(newest()->doors.keeper, shell_control{begin_work{}});
 }
 
+UNDERSTUDY_SEAM detail::mistake_log node_body::mistakes() const {
+  return [body = weak_from_this()](detail::mistake made) {
+    if (const auto at = body.lock())
+      post_from_outside(at->newest()->supervisor, supervisor_control{std::move(made)});
+  };
+}
+
 UNDERSTUDY_SEAM void node_body::subscribe(caf::actor who, bool with_state) const {
   const auto now = newest();
   if (lives && is_between_lives(*now->shared)) {
@@ -288,7 +295,7 @@ node_body::end(detail::way_to_end how, interval limit, result_taker<leave_result
   auto after_hooks = [&in = system, open = endings, whole, begin = std::move(begin)] {
     detail::after_endings(in, *open, whole / 4, begin);
   };
-  lives->hooks().run(system, whole / 2, std::move(after_hooks), shared->detaches);
+  lives->hooks().run(system, whole / 2, std::move(after_hooks), shared->detaches, mistakes());
   return result;
 }
 

@@ -60,26 +60,48 @@ UNDERSTUDY_SEAM void watch_cursor::next(interval wait, reader to) {
   ask(end_of_wait(system_.clock().now(), wait), std::move(to));
 }
 
+UNDERSTUDY_SEAM void watch_cursor::restart(expected<request_body> query, result_taker<bytes> then) {
+  const auto body = body_.lock();
+  auto take_state = [self = shared_from_this(), then = std::move(then)](expected<reply>&& result) {
+    if (result) {
+      self->position_ = result->index.next();
+      *self->replies_ = wire::watch_reader{self->position()};
+    }
+    then(result.map([](const reply& got) { return got.body; }));
+  };
+  auto slot = slot_for(body.get(), false, std::move(take_state));
+  if (route_)
+    detail::address_to(*route_, query);
+  if (body)
+    body->call(std::move(query), {}, std::move(slot));
+}
+
+UNDERSTUDY_SEAM call_slot watch_cursor::slot_for(const node_body* body, bool sets_future,
+                                                 std::function<void(expected<reply>&&)> then) {
+  const bool detached = sets_future && shared_->detaches;
+  return {false, [this, detached, at = body ? body->newest()->shared : shared_,
+                  then = std::move(then)](expected<reply>&& result) mutable {
+            const auto code = result ? errc::none : result.error().code;
+            if ((code == errc::stopped || code == errc::removed) && is_between_lives(*at))
+              detail::report_reentry(system_, detached, {false, std::move(then)});
+            else if (code != errc::stopped && detached)
+              at->replies->post(answering({false, std::move(then)}, std::move(result)));
+            else if (code != errc::stopped)
+              answer_async(system_, {false, std::move(then)}, std::move(result));
+            else // the actor system may be shutting down
+              then(std::move(result));
+          }};
+}
+
 UNDERSTUDY_SEAM void watch_cursor::ask(instant until, reader to, bool at_leader) {
   constexpr std::chrono::seconds grace{2};
   const auto body = body_.lock();
-  const bool detached = to.sets_future && shared_->detaches;
+  const bool sets_future = to.sets_future;
   auto then = [self = shared_from_this(), until, at_leader,
                to = std::move(to)](expected<reply>&& result) mutable {
     self->take(std::move(result), until, std::move(to), at_leader);
   };
-  call_slot slot{false, [this, detached, at = body ? body->newest()->shared : shared_,
-                         then = std::move(then)](expected<reply>&& result) mutable {
-                   const auto code = result ? errc::none : result.error().code;
-                   if ((code == errc::stopped || code == errc::removed) && is_between_lives(*at))
-                     detail::report_reentry(system_, detached, {false, std::move(then)});
-                   else if (code != errc::stopped && detached)
-                     at->replies->post(answering({false, std::move(then)}, std::move(result)));
-                   else if (code != errc::stopped)
-                     answer_async(system_, {false, std::move(then)}, std::move(result));
-                   else // the actor system may be shutting down
-                     then(std::move(result));
-                 }};
+  auto slot = slot_for(body.get(), sets_future, std::move(then));
   const auto wait = std::clamp<interval>(until - system_.clock().now(), {}, grace);
   auto asked = replies_->request(at_leader ? interval{0} : wait, reply_bytes(at_leader));
   if (at_leader)

@@ -11,6 +11,7 @@
 #include <understudy/core/time.hpp>
 #include <understudy/wire/codec.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <initializer_list>
@@ -24,6 +25,11 @@ namespace understudy::structures {
 inline constexpr interval duration_max = std::chrono::days{3'650};
 
 namespace detail {
+
+/// Returns the nearest delay that a command may have. Only clients call it.
+[[nodiscard]] constexpr interval valid_delay(interval wanted) {
+  return std::clamp(wanted, interval{0}, duration_max);
+}
 
 /// The reason to refuse a command, if there is one.
 using complaint = std::optional<std::string>;

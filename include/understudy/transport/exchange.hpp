@@ -15,6 +15,7 @@
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/actors/shell/post.hpp>
 #include <understudy/actors/supervisor.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
@@ -392,7 +393,7 @@ private:
 /// The broker's body.
 inline caf::behavior run_exchange(caf::io::broker* self,
                                   const std::shared_ptr<exchange_parts>& parts) {
-  on_unexpected(*self, [] {});
+  understudy::detail::tolerate_mistakes(*self);
   auto state = std::make_shared<exchange>(*self, std::move(*parts));
   auto all = state->behavior();
   self->attach_functor([state] {}); // lives as long as the broker

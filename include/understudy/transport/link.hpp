@@ -8,6 +8,7 @@
 #include <understudy/actors/shell/message_types.hpp>
 #include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/protocol/endpoint.hpp>
@@ -31,7 +32,7 @@ public:
   link(caf::actor_config& config, const any_actor& exchange, protocol::endpoint to)
       : caf::event_based_actor(config), exchange_{caf::actor_cast<caf::weak_actor_ptr>(exchange)},
         to_{std::move(to)} {
-    on_unexpected(*this, [] {});
+    understudy::detail::tolerate_mistakes(*this);
   }
 
   /// Passes a letter on in the sender's thread, which saves a turn of the event loop.

@@ -84,6 +84,11 @@ public:
   explicit part_launch(part_start start) : start_{std::move(start)} {
     start_.context.nudge
         = [actor = actor_] { post_from_outside(actor->lock(), shell_control{begin_work{}}); };
+    start_.context.warn = [to
+                           = caf::actor_cast<caf::weak_actor_ptr>(start_.all.supervisor_actor())](
+                              std::string subject, std::string why) {
+      post_from_outside(to.lock(), supervisor_control{mistake{std::move(subject), std::move(why)}});
+    };
   }
 
   [[nodiscard]] running_part instance() const {

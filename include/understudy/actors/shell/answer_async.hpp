@@ -3,6 +3,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/call_slot.hpp>
+#include <understudy/api/own_threads.hpp>
 
 #include <memory>
 #include <utility>
@@ -19,8 +20,7 @@ namespace understudy {
 
 /// Passes `result` to `slot` in one of CAF's threads.
 inline void answer_async(caf::actor_system& system, call_slot&& slot, expected<reply>&& result) {
-  system.spawn(
-      [task = answering(std::move(slot), std::move(result))](caf::event_based_actor*) { task(); });
+  detail::spawn_body(system, answering(std::move(slot), std::move(result)));
 }
 
 } // namespace understudy

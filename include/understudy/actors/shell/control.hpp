@@ -7,6 +7,7 @@
 /// The messages for one kind of actor share an envelope, so that CAF compiles code for one type.
 /// Messages that only one actor receives from the handles are in the header of that actor.
 
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
@@ -92,7 +93,10 @@ struct node_disowned {
 };
 
 /// To the supervisor: an actor received a message that it has no handler for.
-struct message_unexpected {};
+struct message_unexpected {
+  detail::mistake by
+      = {}; ///< has no subject if the message came from the library, or from no actor
+};
 
 /// To the supervisor: write a line to a log of the application.
 struct log_line {
@@ -107,7 +111,7 @@ struct stop_node {
 
 struct supervisor_control {
   flat_variant<type_list<connect_siblings, watch_peers, peers_gone, component_broke, node_disowned,
-                         message_unexpected, log_line, stop_node>>
+                         message_unexpected, detail::mistake, log_line, stop_node>>
       what = {};
 };
 

@@ -6,6 +6,7 @@
 
 #include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/time.hpp>
 
@@ -40,7 +41,7 @@ public:
   /// Calls `then` when each actor has replied, has ended, or has used its time. `limit` shortens
   /// the times, if this is the first call. With `detached`, each wait has its own thread.
   void run(caf::actor_system& system, interval limit, std::function<void()> then,
-           bool detached = false) {
+           bool detached = false, const mistake_log& log = {}) {
     std::unique_lock lock{mutex_};
     has_begun_ = true;
     auto asked = std::exchange(hooks_, {});
@@ -52,7 +53,8 @@ public:
     waiting_.push_back(std::move(then));
     lock.unlock();
     for (const auto& one : asked)
-      notify(system, detached, one, std::clamp(std::min(one.limit, limit), limit_min, limit_max));
+      notify(system, detached, one, std::clamp(std::min(one.limit, limit), limit_min, limit_max),
+             log);
   }
 
 private:
@@ -75,7 +77,8 @@ private:
     return true;
   }
 
-  void notify(caf::actor_system& system, bool detached, const hook& one, interval limit) {
+  void notify(caf::actor_system& system, bool detached, const hook& one, interval limit,
+              const mistake_log& log) {
     if (auto task = one.task.lock()) {
       detail::run_in_thread(system, [all = shared_from_this(), task, limit] {
         (*task)(limit);
@@ -86,12 +89,15 @@ private:
     auto who = one.who.lock();
     if (!who)
       return count_reply();
+    const auto on_error = [all = shared_from_this(), who, log](const caf::error& why) {
+      if (log && why != caf::sec::unexpected_response && why != caf::sec::request_receiver_down)
+        log({actor_text(who) + " has not finished its work before the leave", error_text(why)});
+      all->count_reply();
+    };
     spawn_function(system, detached,
-                   [all = shared_from_this(), to = caf::actor_cast<caf::actor>(std::move(who)),
-                    limit](caf::event_based_actor* self) {
-                     ask(self, to, limit, node_leaves{})
-                         .then([all] { all->count_reply(); },
-                               [all](const caf::error&) { all->count_reply(); });
+                   [all = shared_from_this(), who, limit, on_error](caf::event_based_actor* self) {
+                     ask(self, caf::actor_cast<caf::actor>(who), limit, node_leaves{})
+                         .then([all] { all->count_reply(); }, on_error);
                    });
   }
 

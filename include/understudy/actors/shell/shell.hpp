@@ -47,7 +47,8 @@ public:
              Components... parts)
       : self_{self}, shared_{std::move(shared)}, parts_{std::in_place, std::move(parts)...} {
     shared_->exits.enter();
-    on_unexpected(self_, [this] { report_unexpected(); });
+    detail::tolerate_mistakes(self_,
+                              [this](detail::mistake by) { report_unexpected(std::move(by)); });
   }
   shell_work(const shell_work&) = delete;
   shell_work& operator=(const shell_work&) = delete;
@@ -150,8 +151,8 @@ private:
     });
   }
 
-  void report_unexpected() {
-    post(origin_of(self_), supervisor(), supervisor_control{message_unexpected{}});
+  void report_unexpected(detail::mistake by = {}) {
+    post(origin_of(self_), supervisor(), supervisor_control{message_unexpected{std::move(by)}});
   }
 
   void obey(batch_over) { end_batch(); }

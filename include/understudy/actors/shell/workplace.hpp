@@ -47,9 +47,9 @@ template <class Actor, class... Args>
 template <class Body> void spawn_function(caf::actor_system& system, bool detached, Body body) {
   if (const auto alone = detail::thread_room::lock();
       detached && detail::thread_room::count_free(1) > 0)
-    system.spawn<caf::detached>(std::move(body));
+    detail::spawn_body<caf::detached>(system, std::move(body));
   else
-    system.spawn(std::move(body));
+    detail::spawn_body(system, std::move(body));
 }
 
 /// The thread of an actor that may run on an event loop.

@@ -6,6 +6,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/deferred_call.hpp>
+#include <understudy/api/subscription_actor.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/fanout/feed/topic_feed.hpp>
 
@@ -22,11 +23,11 @@ struct subscription_order {
   std::shared_ptr<topic_feed> feed;
   subscription_terms terms; ///< without `take`
   event_decoder decode;
+  mistake_log log = {};
 };
 
-/// Sends `batch` from `self` as a request, and calls `then` after the reply.
-using batch_asker = void (*)(caf::event_based_actor& self, const caf::actor& to, event_batch batch,
-                             std::function<void()> then);
+/// Gives `batch` its type, and passes it through `by`.
+using batch_passer = void (*)(subscription_actor& by, event_batch batch);
 
 UNDERSTUDY_SEAM void subscribe_callback(subscription_order what, executor on,
                                         std::function<void(event_batch)> callback,
@@ -34,7 +35,7 @@ UNDERSTUDY_SEAM void subscribe_callback(subscription_order what, executor on,
 
 /// Returns the actor that sends the batches.
 UNDERSTUDY_SEAM caf::actor subscribe_actor(subscription_order what, caf::actor_system& system,
-                                           const caf::actor& to, batch_asker ask_with);
+                                           const caf::actor& to, batch_passer pass);
 
 } // namespace understudy::detail
 

@@ -5,6 +5,7 @@
 /// Provides the actors by which handlers on a test bench reach the state machine and other names.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 
 #include <functional>
@@ -23,6 +24,7 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.bench_front"; }
 
   caf::behavior make_behavior() override {
+    understudy::detail::tolerate_mistakes(*this);
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations" // CAF 0.17 has no other way
     set_default_handler(default_handler{[this](caf::scheduled_actor*, auto&) {

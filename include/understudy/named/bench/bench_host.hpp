@@ -6,6 +6,7 @@
 ///
 /// The host itself restarts them, as it does after any other end of an actor.
 
+#include <understudy/api/own_threads.hpp>
 #include <understudy/named/actor_activation.hpp>
 #include <understudy/named/bench/bench_driver.hpp>
 #include <understudy/named/bench/bench_options.hpp>
@@ -94,7 +95,8 @@ private:
   }
 
   void probe_threads() override {
-    context_.system.spawn([this, tell = teller()] { tell([this] { host_.on_probe(now_); }); });
+    understudy::detail::spawn_body(
+        context_.system, [this, tell = teller()] { tell([this] { host_.on_probe(now_); }); });
   }
 
   void on_result(host_link& by, generation actor, const mail::timed_result& what) {

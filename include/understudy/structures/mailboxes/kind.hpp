@@ -119,14 +119,15 @@ template <actor_kind K, class M>
 
 /// Returns the command of `mailboxes` that sends a message, such as for `transaction::apply`.
 template <actor_kind K, class M>
-[[nodiscard]] mail::letter letter_to(std::string_view name, const M& what, interval delay = {}) {
+[[nodiscard]] mail::letter letter_to(std::string_view name, const M& what,
+                                     any_interval delay = {}) {
   // `apply` can store these bytes, so they are the same in all releases.
   constexpr auto order = wire::item_order::of_container;
-  auto made = detail::encode_letter<K>(name, what, delay, order);
+  auto made = detail::encode_letter<K>(name, what, delay.nearest(), order);
   if constexpr (std::default_initializable<M> && wire::codable<M>)
     if (const auto used = understudy::detail::fields_of_transaction; made.body.version > used)
       if (M older{}; understudy::detail::reset_request(used, what, older))
-        return detail::encode_letter<K>(name, older, delay, order);
+        return detail::encode_letter<K>(name, older, delay.nearest(), order);
   return made;
 }
 

@@ -64,21 +64,21 @@ public:
   void pause(member_id node);
   void resume(member_id node);
   /// Stalls one component of a node. Models a hanging disk or a busy state machine.
-  void stall(member_id node, place_of part, interval how_long);
+  void stall(member_id node, place_of part, any_interval how_long);
   /// Fills a node's disk so that its log cannot grow, or frees the space again.
   void fill_disk(member_id node, bool full);
   /// Sets the rate of a node's clock. 1,000 is exact.
   void set_clock(member_id node, std::int64_t permille);
-  void jump_clock(member_id node, interval ahead);
+  void jump_clock(member_id node, any_interval ahead);
 
   // -- an operator --------------------------------------------------------------------------------
 
   /// Makes a node leave. Its process ends afterwards.
-  void leave(member_id node, interval limit = {});
+  void leave(member_id node, any_interval limit = {});
   /// Stops a node, which keeps its seat.
-  void shut_down(member_id node, interval limit = {});
+  void shut_down(member_id node, any_interval limit = {});
   /// Stops a node as a service does at a signal: see `node::step_aside`.
-  void step_aside(member_id node, interval limit = {});
+  void step_aside(member_id node, any_interval limit = {});
   void give_order(member_id at, order what);
   /// Makes a node write a snapshot of its applied state.
   void snapshot_now(member_id node);
@@ -95,11 +95,11 @@ public:
   // -- time ---------------------------------------------------------------------------------------
 
   [[nodiscard]] instant now() const;
-  void run_for(interval time);
+  void run_for(any_interval time);
   /// Lets time pass until `done`, for at most `limit`. Returns false on timeout.
-  bool run_until(const std::function<bool()>& done, interval limit);
+  bool run_until(const std::function<bool()>& done, any_interval limit);
   /// Calls `what` after `delay`.
-  void schedule(interval delay, std::function<void()> what);
+  void schedule(any_interval delay, std::function<void()> what);
 
   // -- calls --------------------------------------------------------------------------------------
 

@@ -71,7 +71,7 @@ UNDERSTUDY_SEAM void simulated_run::resume(member_id node) {
   all_->resume(node);
 }
 
-UNDERSTUDY_SEAM void simulated_run::stall(member_id node, place_of part, interval how_long) {
+UNDERSTUDY_SEAM void simulated_run::stall(member_id node, place_of part, any_interval how_long) {
   all_->stall(node, part, how_long);
 }
 
@@ -83,19 +83,19 @@ UNDERSTUDY_SEAM void simulated_run::set_clock(member_id node, std::int64_t permi
   all_->set_clock(node, permille);
 }
 
-UNDERSTUDY_SEAM void simulated_run::jump_clock(member_id node, interval ahead) {
+UNDERSTUDY_SEAM void simulated_run::jump_clock(member_id node, any_interval ahead) {
   all_->jump_clock(node, ahead);
 }
 
-UNDERSTUDY_SEAM void simulated_run::leave(member_id node, interval limit) {
+UNDERSTUDY_SEAM void simulated_run::leave(member_id node, any_interval limit) {
   all_->leave(node, limit);
 }
 
-UNDERSTUDY_SEAM void simulated_run::shut_down(member_id node, interval limit) {
+UNDERSTUDY_SEAM void simulated_run::shut_down(member_id node, any_interval limit) {
   all_->shut_down(node, limit);
 }
 
-UNDERSTUDY_SEAM void simulated_run::step_aside(member_id node, interval limit) {
+UNDERSTUDY_SEAM void simulated_run::step_aside(member_id node, any_interval limit) {
   all_->step_aside(node, limit);
 }
 
@@ -127,15 +127,16 @@ UNDERSTUDY_SEAM instant simulated_run::now() const {
   return all_->now();
 }
 
-UNDERSTUDY_SEAM void simulated_run::run_for(interval time) {
+UNDERSTUDY_SEAM void simulated_run::run_for(any_interval time) {
   all_->run_for(time);
 }
 
-UNDERSTUDY_SEAM bool simulated_run::run_until(const std::function<bool()>& done, interval limit) {
+UNDERSTUDY_SEAM bool simulated_run::run_until(const std::function<bool()>& done,
+                                              any_interval limit) {
   return all_->run_until(done, limit);
 }
 
-UNDERSTUDY_SEAM void simulated_run::schedule(interval delay, std::function<void()> what) {
+UNDERSTUDY_SEAM void simulated_run::schedule(any_interval delay, std::function<void()> what) {
   all_->schedule(delay, std::move(what));
 }
 

@@ -41,6 +41,7 @@ struct callback_subscriber {
   std::shared_ptr<topic_feed> feed;
   executor on;
   std::function<void(event_batch)> callback;
+  mistake_log log;
 
   /// Returns true if the subscription continues. After an exception it would have a gap.
   bool call(event_batch&& batch) const {
@@ -62,8 +63,12 @@ public:
   posted_batch(const posted_batch&) = delete;
   posted_batch& operator=(const posted_batch&) = delete;
   ~posted_batch() {
-    if (to_)
-      to_->feed->close();
+    if (!to_)
+      return;
+    to_->feed->close();
+    if (batch_.ended.code == errc::none)
+      to_->log({"a subscription to the topic " + batch_.topic + " has ended",
+                "its executor has dropped a callback"});
   }
 
   void run() {
@@ -80,7 +85,7 @@ UNDERSTUDY_SEAM void subscribe_callback(subscription_order what, executor on,
                                         std::function<void(event_batch)> callback,
                                         const std::stop_token& stop) {
   const auto to = std::make_shared<callback_subscriber>(
-      callback_subscriber{what.feed, std::move(on), std::move(callback)});
+      callback_subscriber{what.feed, std::move(on), std::move(callback), what.log});
   what.terms.take = [to, decode = what.decode](event_batch&& batch) {
     decode_batch(batch, decode);
     if (!to->on)
@@ -92,49 +97,56 @@ UNDERSTUDY_SEAM void subscribe_callback(subscription_order what, executor on,
 }
 
 /// Sends each batch as a request, and resumes its feed after the reply.
-class batch_sender final : public caf::event_based_actor {
+class batch_sender final : public subscription_actor {
 public:
-  batch_sender(caf::actor_config& config, subscription_order what, caf::actor to,
-               batch_asker ask_with)
-      : caf::event_based_actor(config), order_{std::move(what)}, to_{std::move(to)},
-        ask_{ask_with} {}
+  batch_sender(caf::actor_config& config, subscription_order what, caf::actor to, batch_passer by)
+      : subscription_actor{config, what.log, std::move(to), "the topic " + what.terms.start.topic},
+        order_{std::move(what)}, pass_{by} {}
 
   [[nodiscard]] const char* name() const override { return "understudy.batch_sender"; }
 
-  caf::behavior make_behavior() override {
-    if (!to_)
-      return {};
-    watch_actor(*this, forget_type(to_), [this](caf::actor_id) { quit(); });
-    auto terms = order_.terms;
-    terms.take = [this, self = forget_type(ctrl()), decode = order_.decode](event_batch batch) {
-      decode_batch(batch, decode);
-      post_from_outside(self, actor_task{[this, batch = std::move(batch)] { pass_on(batch); }});
-      return false;
-    };
-    order_.feed->begin(std::move(terms));
-    return {[](actor_task& task) { task.run(); }};
-  }
-
   void on_exit() override {
     order_.feed = nullptr;
-    to_ = nullptr;
+    subscription_actor::on_exit();
   }
 
 private:
-  void pass_on(const event_batch& batch) {
-    ask_(*this, to_, batch, [this] { order_.feed->resume(); });
-    if (batch.ended.code != errc::none)
+  void begin() override {
+    auto terms = order_.terms;
+    terms.take = [to = in_actor<event_batch>([this](event_batch got) { pass_on(std::move(got)); }),
+                  decode = order_.decode](event_batch batch) {
+      decode_batch(batch, decode);
+      to(std::move(batch));
+      return false;
+    };
+    order_.feed->begin(std::move(terms));
+  }
+
+  void proceed() override { order_.feed->resume(); }
+
+  void send_last(failure why) override {
+    last_.ended = std::move(why);
+    pass_(*this, last_);
+  }
+
+  void pass_on(event_batch batch) {
+    last_ = {.next = batch.next, .topic = batch.topic};
+    if (!batch.events->empty())
+      last_.next.number = batch.events->front()->number.previous();
+    const bool is_last = batch.ended.code != errc::none;
+    pass_(*this, std::move(batch));
+    if (is_last)
       quit();
   }
 
   subscription_order order_;
-  caf::actor to_;
-  batch_asker ask_;
+  batch_passer pass_;
+  event_batch last_; ///< has the position before the subscriber's present batch
 };
 
 UNDERSTUDY_SEAM caf::actor subscribe_actor(subscription_order what, caf::actor_system& system,
-                                           const caf::actor& to, batch_asker ask_with) {
-  return system.spawn<batch_sender>(std::move(what), to, ask_with);
+                                           const caf::actor& to, batch_passer pass) {
+  return to ? system.spawn<batch_sender>(std::move(what), to, pass) : caf::actor{};
 }
 
 } // namespace understudy::detail
