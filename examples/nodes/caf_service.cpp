@@ -29,11 +29,20 @@ struct shop_config : understudy::networked_config {
   shop_config() { understudy::add_service_options(*this); }
 };
 
+#if UNDERSTUDY_CAF_1
+void supplier(caf::event_based_actor* self, const understudy::machine_actor<inventory>& shop) {
+  self->mail(inventory::restock{"apple", 3})
+      .request(shop, std::chrono::seconds{30})
+      .then([](int) {},
+            [](const caf::error& why) { std::cerr << understudy::as_failure(why) << '\n'; });
+}
+#else
 void supplier(caf::event_based_actor* self, const understudy::machine_actor<inventory>& shop) {
   self->request(shop, std::chrono::seconds{30}, inventory::restock{"apple", 3})
       .then([](int) {},
             [](const caf::error& why) { std::cerr << understudy::as_failure(why) << '\n'; });
 }
+#endif
 
 caf::behavior reporter(caf::event_based_actor* self) {
   return {[](const understudy::node_event& event) { std::cout << event << '\n'; },
@@ -45,7 +54,7 @@ caf::behavior reporter(caf::event_based_actor* self) {
           }};
 }
 
-void caf_main(caf::actor_system& system, const shop_config& config) {
+int run_shop(caf::actor_system& system, const shop_config& config) {
   const auto service
       = understudy::service_options_from(config, {.node = {.name = "shop", .found = true}})
             .and_then([&](const understudy::service_options& options) {
@@ -53,7 +62,7 @@ void caf_main(caf::actor_system& system, const shop_config& config) {
             });
   if (!service) {
     std::cerr << service.error() << '\n';
-    std::quick_exit(service.error().code == understudy::errc::stopped ? 0 : 1); // after `verify`
+    return service.error().code == understudy::errc::stopped ? 0 : 1; // after `verify`
   }
 
   const auto node = service->node();
@@ -64,7 +73,15 @@ void caf_main(caf::actor_system& system, const shop_config& config) {
 
   const caf::scoped_actor self{system};
   self->wait_for(supplies, reports);
-  service->stop().wait(); // a real service does this at SIGTERM
+  service->stop(); // a real service does this at SIGTERM
+  return service->ended().get();
+}
+
+void caf_main(caf::actor_system& system, const shop_config& config) {
+  if (const int status = run_shop(system, config); status != 0) {
+    std::cout.flush();
+    std::quick_exit(status); // CAF_MAIN of 0.17 ignores the result of this function
+  }
 }
 
 CAF_MAIN()

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A watcher keeps a copy of the stock up to date, without polling.
+// A watcher and an actor keep copies of the stock up to date, without polling.
 
 #include <understudy/service.hpp>
 
 #include <iostream>
 #include <map>
+#include <memory>
 #include <stdexcept>
 #include <string>
 
@@ -29,6 +30,27 @@ struct inventory {
 };
 UNDERSTUDY_MESSAGES_OF(inventory_messages, inventory)
 
+/// Keeps its own copy of the stock, and ends once that has plums.
+caf::behavior display(caf::event_based_actor* self) {
+  const auto stock = std::make_shared<inventory::stock_list>();
+  const auto show = [self, stock] {
+    if (!stock->contains("plum"))
+      return;
+    std::cout << "the display has " << stock->size() << " articles\n";
+    self->quit();
+  };
+  return {[=](const inventory::everything&, const inventory::stock_list& all) {
+            *stock = all;
+            show();
+          },
+          [=](const understudy::change_batch<inventory>& batch) {
+            for (const auto& change : batch.changes)
+              if (const auto* restocked = change.as<inventory::restock>())
+                (*stock)[restocked->command.article] = restocked->reply;
+            show();
+          }};
+}
+
 void start(understudy::service<inventory>& here) {
   const auto node = here.node();
   node.submit(inventory::restock{"apple", 3}).wait();
@@ -46,6 +68,12 @@ void start(understudy::service<inventory>& here) {
 
   if (copy != inventory::stock_list{{"apple", 3}, {"pear", 2}})
     throw std::runtime_error{"the copy differs from the stock"};
+
+  const auto screen = here.system().spawn(display);
+  node.follow(inventory::everything{}, screen);
+  node.submit(inventory::restock{"plum", 1}).wait();
+  const caf::scoped_actor self{here.system()};
+  self->wait_for(screen);
   here.stopper()(); // a real service runs until it gets a signal
 }
 

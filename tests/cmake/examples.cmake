@@ -103,3 +103,4 @@ endif()
 
 understudy_exit(missing cluster_demo 2 "no/such/file: cannot read the file" --input no/such/file)
 understudy_exit(other cluster_demo 2 "there is no request" --input "${histories}/good.log")
+understudy_exit(failure caf_service 1 "no/such/directory" --understudy.directory=no/such/directory)
