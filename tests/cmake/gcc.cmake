@@ -15,9 +15,10 @@ if(NOT TARGET node)
   return()
 endif()
 
-# The stages `warnings` and `newest` only parse the engine, every header, and these programs.
+# The stage `warnings` only parses the engine and every header. The stage `newest` also parses the
+# README's service, the starter and both programs, which other tests build with the oldest g++.
 add_library(gcc_warnings OBJECT EXCLUDE_FROM_ALL install/engine.cpp)
-if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13) # the tutorial's test has the system's g++
+if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
   set(readme "${PROJECT_SOURCE_DIR}/README.md")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${readme}")
   file(READ "${readme}" text)
@@ -25,7 +26,8 @@ if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13) # the tutorial's test ha
   file(CONFIGURE OUTPUT readme_service.cpp CONTENT "${CMAKE_MATCH_1}" @ONLY)
   understudy_glob(starter "${PROJECT_SOURCE_DIR}/examples/starter" *.cpp)
   list(TRANSFORM starter PREPEND "${PROJECT_SOURCE_DIR}/examples/starter/")
-  target_sources(gcc_warnings PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter})
+  target_sources(gcc_warnings PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter}
+    $<TARGET_PROPERTY:node,SOURCES> $<TARGET_PROPERTY:nodectl,SOURCES>)
 endif()
 target_link_libraries(gcc_warnings PRIVATE understudy_dev understudy::service CLI11::CLI11)
 target_compile_definitions(gcc_warnings PRIVATE UNDERSTUDY_COMPILED)
@@ -48,12 +50,10 @@ function(understudy_one_file_copy program)
   set_target_properties(one_file_${program} PROPERTIES # nodectl looks for node beside itself
     RUNTIME_OUTPUT_DIRECTORY without_archives OUTPUT_NAME ${program})
   add_dependencies(stage_gcc one_file_${program})
-  target_sources(gcc_warnings PRIVATE $<TARGET_PROPERTY:${program},SOURCES>)
 endfunction()
 
 add_executable(one_file_readme docs/readme.cpp)
 understudy_program(one_file_readme one_file)
-target_sources(gcc_warnings PRIVATE docs/readme.cpp)
 understudy_test(gcc.one_file_readme
   "${PROJECT_SOURCE_DIR}/tests/docs/readme" $<TARGET_FILE:one_file_readme>)
 
