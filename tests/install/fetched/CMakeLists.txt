@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 9a421cb17264978fff9d2a1094bc5cd09d9aea20)
+  GIT_TAG 310c74ba1e68d8d0a3e98f4913da943a801b50d2)
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
