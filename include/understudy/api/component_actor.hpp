@@ -92,16 +92,16 @@ public:
   }
 
   template <class N> void on(N& what, instant, part_outbox& out) {
-    call(out, link_.context().is_added, std::move(what));
+    static_cast<void>(call(out, link_.context().is_added, std::move(what)));
   }
 
   /// `first` is the sender of a peer message, or `outbound` before a notice.
   template <class First, class M> void on(First first, M& what, instant, part_outbox& out) {
-    call(out, is_peer_message<M>, first, std::move(what));
+    static_cast<void>(call(out, is_peer_message<M>, first, std::move(what)));
   }
 
   template <class M> void on(outbound, member_id to, M& what, instant, part_outbox& out) {
-    call(out, true, outbound{}, to, std::move(what));
+    static_cast<void>(call(out, true, outbound{}, to, std::move(what)));
   }
 
   void wake(instant, outbox&) {}
