@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/waiting_calls.hpp>
-
 #include <doctest/doctest.h>
 
 #include "support/nodes.hpp"
@@ -69,22 +67,6 @@ TEST_CASE_FIXTURE(fixture, "commands beyond waiting_max are refused, and a stop 
        [](const node_status& s) { return s.measures.calls.refused.of(errc::overloaded) == 4; });
   nodes[0].stop();
   CHECK(results.get() == std::map<errc, int>{{errc::overloaded, 4}, {errc::stopped, 26}});
-}
-
-TEST_CASE("a call that has waited too long expires, and takes no space") {
-  detail::waiting_calls all;
-  const instant begin{1s};
-  for (const auto patience : {1s, 2s, 3s})
-    all.add({.deadline = begin + patience}, begin + patience);
-  CHECK_FALSE(all.is_due(0, begin));
-  CHECK(all.is_due(0, begin + 1s));
-  std::vector<outside_call> begun;
-  int expired = 0;
-  all.take(1, begin + 1s, begun, [&](call_slot&) { ++expired; });
-  CHECK(expired == 1);
-  REQUIRE(begun.size() == 1);
-  CHECK(begun[0].deadline == begin + 2s);
-  CHECK(all.size() == 1);
 }
 
 TEST_CASE_FIXTURE(fixture, "the futures and the messages of one sender keep their order") {

@@ -30,7 +30,7 @@ understudy_stage(manual
   compatibility.fifth_release_orders_test compatibility.sixth_release_orders_test
   compatibility.seventh_release_orders_test compatibility.eighth_release_orders_test)
 
-understudy_stage(load example.node.scale processes.ways_to_wait)
+understudy_stage(load example.node.scale processes.overload processes.ways_to_wait)
 understudy_stage(released compatibility.*)
 understudy_stage(packages install.*)
 understudy_stage(browser ui.*)

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/random.hpp>
 #include <understudy/core/tools/flow_window.hpp>
 
 #include <doctest/doctest.h>
@@ -77,6 +78,45 @@ TEST_CASE("a delay that less work does not shorten becomes the base") {
     it.base = base;
     CHECK(it.play(25) >= before * 2 / 3);
   }
+}
+
+TEST_CASE("syncs of uneven length leave the window open") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    CAPTURE(seed);
+    random_source chance{seed};
+    receiver it{.cost = 1us};
+    std::size_t served = 0;
+    for (int i = 0; i < 120; ++i) {
+      it.base = 10ms + 1ms * static_cast<int>(chance.below(300));
+      const auto items = it.play(1, true, 200);
+      served += i < 20 ? 0 : items;
+    }
+    CHECK(served >= 100 * 200 * 9 / 10);
+  }
+}
+
+TEST_CASE("uneven syncs beside a real bottleneck do not ratchet the rounds up") {
+  random_source chance{1};
+  receiver it{.cost = 1ms};
+  for (int i = 0; i < 5'000; ++i) {
+    it.base = 10ms + 1ms * static_cast<int>(chance.below(300));
+    REQUIRE(it.cost * static_cast<int>(it.play(1)) <= 20 * backlog);
+  }
+}
+
+TEST_CASE("a cut that shortens no round is undone") {
+  receiver it{.cost = 1us};
+  it.play(5, true, 1'000);
+  it.base = 400ms;
+  CHECK(it.play(2, true, 1'000) < 500);
+  CHECK(it.play(3, true, 1'000) == 1'000);
+}
+
+TEST_CASE("costlier items are not taken for chance") {
+  receiver it{.cost = 10us};
+  it.play(20);
+  it.cost = 1ms;
+  CHECK(it.cost * static_cast<int>(it.play(40)) <= 2 * backlog);
 }
 
 TEST_CASE("items that take longer than the backlog do not ratchet the window up") {

@@ -126,8 +126,9 @@ private:
     return reply.and_then(understudy::decode_reply<transact_and_push>).value();
   }
 
-  void submit_any(store_command what, const write_name& name, interval limit,
+  void submit_any(store_command what, const writer& from, interval limit,
                   taker<store_reply> then) override {
+    const auto& name = from.name;
     asked_limit = limit;
     asked_name = name;
     if (wanted.code != errc::none)

@@ -328,6 +328,17 @@ TEST_CASE("C6: after the end of a session, no command passes a predecessor that 
   }
 }
 
+TEST_CASE("a command in doubt is settled if its own node refuses it before the next attempt") {
+  fixture d;
+  d.it.window().opened({40});
+  d.own(1);
+  d.it.lose_attempt(d.send(a).at(0).id);
+  d.it.regroup(d.now);
+  d.it.each_held(
+      [&](ticket id, call&) { d.it.end_attempt(id, fail(errc::version_not_in_use), 0ms, d.now); });
+  CHECK(std::get<settle>(d.send(a).at(0).body) == settle{{40}, {1}});
+}
+
 TEST_CASE("a command gets no new number once its successor has been applied") {
   fixture d;
   d.it.window().opened({40});

@@ -132,6 +132,9 @@ TEST_CASE("a peer continues after its attempt has ended in the leader's line") {
   leader d;
   d.call(1, large());
   d.append(10);
+  d.call(2, large());
+  d.applied(10);
+  d.append(11);
   d.forward(a, 1, portable(40, 1));
   d.pass(250ms);
   const auto refusal = d.answer_for(a);

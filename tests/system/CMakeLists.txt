@@ -75,6 +75,12 @@ target_link_libraries(bad_day_service PRIVATE understudy::compiled_service)
 understudy_test(processes.bad_day
   "${tests}/service/bad_day" $<TARGET_FILE:bad_day_service> ${nodectl})
 
+add_executable(overload_service "${tests}/service/overload_service.cpp")
+understudy_program(overload_service understudy_public_code)
+target_link_libraries(overload_service PRIVATE understudy::compiled_service)
+understudy_test(processes.overload "${tests}/service/overload" $<TARGET_FILE:overload_service>)
+set_tests_properties(processes.overload PROPERTIES RUN_SERIAL ON)
+
 add_executable(print_layouts "${tests}/node/print_layouts.cpp")
 understudy_program(print_layouts understudy_public_code)
 understudy_test(processes.layout_compilers

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/testing/sweeps/random_burst.hpp>
+#include <understudy/testing/sweeps/random_storm.hpp>
 
 #include <doctest/doctest.h>
 
@@ -11,7 +12,7 @@ using testing::tally;
 using testing::detail::burst_plan;
 using testing::detail::burst_run;
 
-TEST_CASE("F1 to F4: a burst gets the capacity at each entrance, whatever the bottleneck is") {
+TEST_CASE("F1 to F6: a burst gets the capacity at each entrance, whatever the bottleneck is") {
   for (std::uint64_t seed = 0; seed < 15; ++seed) {
     CAPTURE(seed);
     burst_plan plan{.seed = seed,
@@ -26,7 +27,55 @@ TEST_CASE("F1 to F4: a burst gets the capacity at each entrance, whatever the bo
   }
 }
 
-TEST_CASE("F1 to F4: a burst of large values fills no send queue") {
+TEST_CASE(
+    "F1 to F6: sessions, readers and callers who hang up overload the leader or the followers") {
+  using enum burst_plan::crowd;
+  for (const auto callers : {sessions, readers, impatient})
+    for (const auto at : {burst_plan::entrance::leader, burst_plan::entrance::followers}) {
+      CAPTURE(callers);
+      CAPTURE(at);
+      const burst_plan plan{.at = at,
+                            .callers = callers,
+                            .caller_count = 600,
+                            .capacity = callers == readers ? 50U : 200U};
+      CHECK_NOTHROW(burst_run{plan}.execute());
+    }
+}
+
+TEST_CASE("F2: uneven syncs leave about the rate that the cluster has without windows") {
+  const burst_plan plan{.bottleneck = burst_plan::limit::syncs,
+                        .at = burst_plan::entrance::all_nodes,
+                        .callers = burst_plan::crowd::patient,
+                        .caller_count = 210,
+                        .value_bytes = 1};
+  CHECK_NOTHROW(burst_run{plan}.execute());
+}
+
+TEST_CASE("faults in a burst leave each result true, and each sender's commands in their order") {
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    CAPTURE(seed);
+    CHECK_NOTHROW(testing::detail::storm_run{seed}.execute());
+  }
+}
+
+TEST_CASE("a client soon leaves a node that is cut off, even if that node has a full window") {
+  burst_run burst{{.at = burst_plan::entrance::leader}};
+  auto& run = burst.cluster();
+  const auto cut_off = run.leader();
+  const auto client = run.add_client("client");
+  REQUIRE(run.node_of(client) == cut_off);
+  run.submit(client, tally::bump{3});
+  burst.begin();
+  run.run_for(1s);
+  for (const auto other : run.nodes())
+    if (other != cut_off)
+      run.cut(cut_off, other);
+  run.run_for(200ms);
+  run.submit(client, tally::bump{3});
+  CHECK(run.run_until([&] { return run.node_of(client) != cut_off; }, 600ms));
+}
+
+TEST_CASE("F1 to F6: a burst of large values fills no send queue") {
   const burst_plan plan{
       .bottleneck = burst_plan::limit::link, .value_bytes = 500'000, .capacity = 40};
   CHECK_NOTHROW(burst_run{plan}.execute());

@@ -13,15 +13,14 @@
 #include <understudy/actors/shell/answer_async.hpp>
 #include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/actors/shell/on_loop.hpp>
-#include <understudy/actors/shell/reservation_queue.hpp>
 #include <understudy/actors/shell/shell.hpp>
-#include <understudy/actors/shell/waiting_calls.hpp>
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_messages.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/passing_refusal.hpp>
+#include <understudy/forwarding/call_lobby.hpp>
 #include <understudy/forwarding/forwarder.hpp>
 #include <understudy/forwarding/ticket_table.hpp>
 #include <understudy/parts/part_ticket.hpp>
@@ -48,7 +47,8 @@ public:
 
   forwarder_actor(caf::actor_config& config, std::shared_ptr<node_context> shared,
                   Component component, machine_interface machine)
-      : super{config, std::move(shared), std::move(component)}, machine_{machine} {}
+      : super{config, std::move(shared), std::move(component)}, machine_{machine},
+        lobby_{this->template part<Component>().options().calls} {}
 
   caf::behavior make_behavior() override {
     const auto own = this->template handlers_for<handle_type>(
@@ -102,6 +102,10 @@ private:
     post(origin_of(*this), this->supervisor(), std::move(who));
   }
 
+  [[nodiscard]] auto refuser() {
+    return [this](outside_call& call, failure why) { refuse(call.slot, std::move(why)); };
+  }
+
   caf::response_promise take_request(expected<request_body>&& what, bool changes_data,
                                      deliverer deliver) override {
     auto promise = this->make_response_promise();
@@ -110,13 +114,9 @@ private:
                    }};
     if (!what)
       refuse(slot, std::move(what.error()));
-    else if (closed_ || limits().waiting_max == 0 || (waiting_.size() == 0 && free_space() > 0))
-      arrived_.push_back({std::move(*what), std::move(slot)});
-    else if (waiting_.size() < limits().waiting_max)
-      waiting_.add({std::move(*what), std::move(slot)},
-                   end_of_wait(this->clock().now(), limits().deadline_default));
-    else
-      refuse(slot, {errc::overloaded, "too many requests wait for space: waiting_max is reached"});
+    else if (outside_call call{std::move(*what), std::move(slot)};
+             closed_ || lobby_.lets_in(call, space(), this->clock().now(), refuser()))
+      arrived_.push_back(std::move(call));
     begin_arrived();
     return promise;
   }
@@ -126,21 +126,16 @@ private:
     slot.answer(tl::unexpected<failure>{std::move(why)});
   }
 
-  [[nodiscard]] const call_options& limits() const {
-    return this->template part<Component>().options().calls;
+  static void refuse_wish(const reserve_calls& wish, failure why) {
+    wish.slot->answer(tl::unexpected{std::move(why)});
   }
 
-  [[nodiscard]] std::size_t free_space() const {
-    const auto space = this->template part<Component>().space();
-    return waiting_.are_urgent() ? space.free : reservations_.unreserved(space);
-  }
+  [[nodiscard]] call_space space() const { return this->template part<Component>().space(); }
 
   void begin_waiting() {
-    if (waiting_.size() == 0)
+    if (!lobby_.has_calls())
       return;
-    waiting_.take(free_space(), this->clock().now(), arrived_, [this](call_slot& slot) {
-      refuse(slot, {errc::overloaded, "the request has waited for space until its deadline"});
-    });
+    lobby_.take(space(), this->clock().now(), arrived_, refuser());
     begin_arrived();
   }
 
@@ -157,44 +152,27 @@ private:
 
   void serve(reserve_calls& wish) {
     if (!closed_)
-      reservations_.add(std::move(wish));
+      lobby_.reserve(std::move(wish), refuse_wish);
     begin_waiting();
   }
 
   void serve(release_calls ended) {
-    reservations_.release(ended.count);
+    lobby_.release(ended.count);
     begin_waiting();
-  }
-
-  /// Returns true if waiting requests may have taken space that is reserved for the arrived calls.
-  [[nodiscard]] bool lacks_reserved_space() const {
-    return limits().waiting_max > 0 && !closed_ && reservations_.any_granted()
-           && this->template part<Component>().space().free < arrived_.size();
   }
 
   /// Begins the arrived calls. Commands queue behind the waiting requests, to keep their order.
   void begin_in_order() {
     if constexpr (std::derived_from<Component, forwarder>) // a client leaves this to its node
       screen_arrived();
-    if (waiting_.size() > 0 || lacks_reserved_space())
+    if (!closed_ && lobby_.holds_back(arrived_.size(), space()))
       for (auto& one : std::exchange(arrived_, {})) {
-        const auto* written = std::get_if<command>(&one.body);
-        if (written && !written->session && one.slot.lane() == detail::call_lane::plain)
-          wait_in_line(std::move(one));
+        if (detail::keeps_order(one.body, one.slot.lane(), one.slot.http()))
+          lobby_.hold_back(one, this->clock().now(), refuser());
         else
           arrived_.push_back(std::move(one));
       }
     begin_arrived();
-  }
-
-  void wait_in_line(outside_call call) {
-    if (waiting_.size() - std::min(waiting_.size(), limits().waiting_max) >= limits().calls_max)
-      return refuse(call.slot, {errc::overloaded, "too many open calls: calls_max is reached"});
-    const auto now = this->clock().now();
-    const auto until = call.deadline == instant{}
-                           ? end_of_wait(now, limits().deadline_default)
-                           : std::min(call.deadline, now + limits().deadline_max);
-    waiting_.add(std::move(call), until, true);
   }
 
   void begin_arrived() {
@@ -202,8 +180,13 @@ private:
       one.slot.in_flight();
       const bool urgent = one.slot.is_urgent();
       const auto lane = one.slot.lane();
-      return local_call{callers_.add(std::move(one.slot)), std::move(one.body), one.deadline,
-                        urgent, lane};
+      auto http = one.slot.http();
+      return local_call{callers_.add(std::move(one.slot)),
+                        std::move(one.body),
+                        one.deadline,
+                        urgent,
+                        lane,
+                        std::move(http)};
     };
     if (!closed_)
       this->template use_in_batch<Component>([&](Component& component, instant now, outbox& out) {
@@ -234,21 +217,22 @@ private:
 
   void settled() override {
     set_futures();
-    reservations_.grant(this->template part<Component>().space(), [this](std::size_t count) {
-      const auto release = [self = own_handle(), count](const void*) {
+    const auto fulfill = [this](const reserve_calls& wish) {
+      const auto release = [self = own_handle(), count = wish.count](const void*) {
         post_from_outside(self, forwarder_control{release_calls{count}});
       };
-      return reservation{{nullptr, release}};
-    });
-    if (waiting_.size() > 0)
+      wish.slot->answer(reservation{{nullptr, release}});
+    };
+    lobby_.grant(space(), fulfill, refuse_wish);
+    if (lobby_.has_calls())
       wake_for_waiting(this->clock().now());
   }
 
   void wake_for_waiting(instant now) {
-    if (waiting_.is_due(free_space(), now)) {
+    if (lobby_.is_due(space(), now)) {
       post_from_outside(own_handle(), forwarder_control{release_calls{}});
-    } else if (alarm_ <= now || waiting_.next_due() < alarm_) {
-      alarm_ = std::min(waiting_.next_due(), now + std::chrono::seconds{1});
+    } else if (alarm_ <= now || lobby_.next_due() < alarm_) {
+      alarm_ = std::min(lobby_.next_due(), now + std::chrono::seconds{1});
       post_to_self_at(*this, alarm_, forwarder_control{release_calls{}});
     }
   }
@@ -315,7 +299,7 @@ private:
 
   /// Lets the component end the open calls, because it knows which certainly had no effect.
   void closing() override {
-    reservations_.abandon_all();
+    lobby_.drop_wishes();
     this->template use<Component>(
         [](Component& component, instant now, outbox& out) { component.stop(now, out); });
     ending();
@@ -325,8 +309,8 @@ private:
     closed_ = true;
     set_futures();
     this->shared().calls.close();
-    reservations_.abandon_all();
-    waiting_.abandon_all();
+    lobby_.drop_wishes();
+    lobby_.drop_calls();
     callers_.clear(); // each slot reports that the node has stopped
   }
 
@@ -339,9 +323,8 @@ private:
   /// never reaches the forwarder. With 32 bits these tickets differ from every `part_ticket`.
   ticket_table<call_slot, 32> callers_;
   std::vector<std::pair<call_slot, expected<reply>>> futures_; ///< results of this batch
-  reservation_queue reservations_;
-  detail::waiting_calls waiting_;
-  /// Time of the timer for `waiting_`. It is within a second, because it keeps this actor's memory.
+  detail::call_lobby<outside_call, reserve_calls> lobby_;
+  /// Time of the timer for `lobby_`. It is within a second, because it keeps this actor's memory.
   instant alarm_ = {};
   bool closed_ = false;
 };

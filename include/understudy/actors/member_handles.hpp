@@ -6,7 +6,6 @@
 /// only this header, and so compiles none of the components.
 
 #include <understudy/actors/shell/links.hpp>
-#include <understudy/actors/shell/reservation_queue.hpp>
 #include <understudy/actors/shell/shell_handle.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/api/leave_result.hpp>
@@ -78,6 +77,12 @@ struct monitor_control {
 
 /// The `call_intake` has a further batch of calls.
 struct calls_wait {};
+
+/// A request for space for `count` calls.
+struct reserve_calls {
+  std::size_t count = 0;
+  std::shared_ptr<result_slot<reservation>> slot = nullptr;
+};
 
 /// A `reservation` for `count` calls has ended. With 0, waiting calls are due for another reason.
 struct release_calls {

@@ -40,6 +40,13 @@ public:
       : body_{std::move(body)}, on_{on ? std::make_shared<const executor>(std::move(on)) : nullptr},
         route_{route} {}
 
+  /// Internal: the single calls of `other`, made for an HTTP request.
+  async_calls(async_calls other, detail::call_lane lane, detail::http_caller caller)
+      : async_calls{std::move(other)} {
+    lane_ = lane;
+    http_ = std::move(caller);
+  }
+
   /// See `caller::submit`.
   template <command_of<M> C> auto submit(const C& what, any_interval deadline = {}) const {
     return call<typename C::reply>(detail::command_request<M>(what), true, deadline);
@@ -120,9 +127,11 @@ protected:
     if (route_)
       detail::address_to(*route_, what);
     return defer<expected<Result>>([what = std::move(what), changes_data, lane = lane_,
+                                    http = http_,
                                     deadline](const node_body& body, auto then) mutable {
       auto slot = detail::slot_for<Reply, Result>(changes_data, std::move(then));
       slot.use_lane(lane);
+      slot.come_from(std::move(http));
       body.call(std::move(what), deadline, std::move(slot), detail::checked::yes);
     });
   }
@@ -139,6 +148,7 @@ private:
   std::shared_ptr<const executor> on_;
   detail::member_route route_;
   detail::call_lane lane_ = {};
+  detail::http_caller http_;
 };
 
 } // namespace understudy

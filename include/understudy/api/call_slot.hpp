@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/http_caller.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
 
@@ -69,6 +70,9 @@ public:
   void use_lane(detail::call_lane lane) { lane_ = lane; }
   [[nodiscard]] detail::call_lane lane() const { return lane_; }
 
+  void come_from(detail::http_caller caller) { http_ = std::move(caller); }
+  [[nodiscard]] const detail::http_caller& http() const { return http_; }
+
 protected:
   void mark_future() { has_future_ = true; }
 
@@ -113,6 +117,7 @@ private:
     has_future_ = other.has_future_;
     is_urgent_ = other.is_urgent_;
     lane_ = other.lane_;
+    http_ = std::move(other.http_);
   }
 
   void abandon() {
@@ -129,6 +134,7 @@ private:
   bool has_future_ = false;
   bool is_urgent_ = false;
   detail::call_lane lane_ = {};
+  detail::http_caller http_;
 };
 
 namespace detail {

@@ -161,12 +161,14 @@ private:
   }
 
   /// A request and a release keep their place among the application's commands. Their repetitions
-  /// pass a burst, as each renewal does.
+  /// overtake those, as each renewal does. So the first release has the whole lease for its wait.
   void send(holder_id who, const lease_call& call) override {
     auto& own = orders_.at(who);
     renews_ = std::exchange(own.last_call, call.what) == call.what
               || call.what == lease_call::kind::renew;
-    own.order->send(call, link_to(who));
+    auto sent = call;
+    sent.deadline *= call.what == lease_call::kind::release && !renews_ ? 2 : 1;
+    own.order->send(sent, link_to(who));
     renews_ = false;
   }
 
@@ -228,8 +230,8 @@ UNDERSTUDY_SEAM void lease_link::send(expected<request_body>&& what, interval de
   const auto at = handler.lock();
   if (at->source_.route)
     understudy::detail::address_to(*at->source_.route, what);
-  if (at->renews_)
-    slot.use_lane(understudy::detail::call_lane::leases);
+  using understudy::detail::call_lane;
+  slot.use_lane(at->renews_ ? call_lane::leases : call_lane::claims);
   if (what && at->orders_.at(who).ends)
     at->source_.body->call_for_ending(std::move(*what), deadline, std::move(slot));
   else

@@ -7,6 +7,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/http_caller.hpp>
 #include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/state_answerer.hpp>
@@ -37,6 +38,7 @@ struct encoded_letter {
   interval timeout{0};
   std::string key = {}; ///< empty: the message has no idempotency key
   const kind_outline* types = nullptr;
+  http_caller http = {};
 };
 
 struct name_query {

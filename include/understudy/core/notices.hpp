@@ -8,6 +8,7 @@
 /// only these messages. Messages between two components arrive in order. An application's actor
 /// that handles them can replace any built-in component.
 
+#include <understudy/core/http_caller.hpp>
 #include <understudy/core/log/backup_id.hpp>
 #include <understudy/core/log/ballot.hpp>
 #include <understudy/core/log/snapshot_draft.hpp>
@@ -424,6 +425,7 @@ struct ask_replica {
   bool is_local = false; ///< the caller is in this process, so the reply need not fit into a frame
   interval quiet_for{0}; ///< maximum time to hold back a reply that `lacks_news`
   instant expires = instant::max(); ///< the caller stops waiting, so the query need not run
+  detail::http_caller http = {};
 };
 
 /// The reply to `ask_replica`, with the index that the replica had applied.
@@ -490,6 +492,7 @@ struct local_call {
   instant deadline = {};
   bool urgent = false; ///< other nodes wait for the command, so its commit skips `commit_delay`
   detail::call_lane lane = {};
+  detail::http_caller http = {};
 };
 
 /// The outcome of a local call.

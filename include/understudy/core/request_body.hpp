@@ -30,9 +30,18 @@ namespace detail {
 /// As `at_least` of a linearizable query, it makes the leader run the query. Nodes before protocol
 /// version 9 ignore that field, and always do so.
 inline constexpr log_index only_at_leader{UINT64_MAX};
-/// The line in which a command of this process waits during a burst. Each lane keeps its order,
-/// and has its own share of the capacity.
-enum class call_lane : std::uint8_t { plain, hosts, leases };
+/// The line in which a command of this process waits during a burst.
+enum class call_lane : std::uint8_t {
+  plain,
+  hosts,
+  leases,
+  claims, ///< takes or ends a lease. It waits among the plain commands, but beyond their limit
+};
+
+/// Returns true if the commands of a lane keep or end work, and so pass all others.
+[[nodiscard]] constexpr bool goes_first(call_lane lane) {
+  return lane == call_lane::hosts || lane == call_lane::leases;
+}
 
 } // namespace detail
 

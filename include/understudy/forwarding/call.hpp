@@ -3,6 +3,7 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/core/http_caller.hpp>
 #include <understudy/core/log/payload_pool.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
@@ -29,7 +30,7 @@ enum class call_phase : std::uint8_t {
   waiting = 7,  ///< a command that waits for its number, or for space among those in flight
 };
 
-/// An open request.
+/// An open request. call_rules.hpp has the legal combinations of its fields.
 struct call {
   member_id origin = {}; ///< the peer that sent the request; none: this process
   ticket caller = {};    ///< the origin's ticket for the request
@@ -57,6 +58,7 @@ struct call {
   bool reads_here = false; ///< the newest attempt of a linearizable query is for this node's copy
   bool urgent = false;     ///< as in `local_call`
   detail::call_lane lane = {};
+  detail::http_caller http = {};
   bool may_queue = false; ///< the attempt lasts while the peer serves other commands
   instant taken_at = {};
   detail::flow_window::share flight = {}; ///< of a command that has left its line

@@ -17,11 +17,12 @@
 /// A command that expires in doubt leaves a gap, which its successors cannot pass while an older
 /// command is open. So a retry also settles all gaps, and the next retry passes them together.
 
+#include <understudy/forwarding/call_rules.hpp>
 #include <understudy/forwarding/call_table.hpp>
-#include <understudy/forwarding/call_window.hpp>
 #include <understudy/forwarding/command_flow.hpp>
 #include <understudy/forwarding/counters.hpp>
 #include <understudy/forwarding/options.hpp>
+#include <understudy/forwarding/own_session.hpp>
 #include <understudy/forwarding/reply_progress.hpp>
 #include <understudy/forwarding/retry_rule.hpp>
 #include <understudy/forwarding/waiting_line.hpp>
@@ -50,15 +51,19 @@ public:
   void take(call&& c) {
     if (weight_of(c.body) > detail::message_space(options_))
       return refuse_size(c, "body_bytes_max", options_.body_bytes_max);
+    const bool is_command = std::holds_alternative<command>(c.body);
+    if (c.http && is_command && !detail::goes_first(c.lane) && is_nearly_full()
+        && line_.size_like(c) > std::max(line_.size() / minor_route, minor_route))
+      return refuse(c, errc::overloaded, "too many calls of this route wait at this node");
     const auto id = admit(std::move(c));
     if (!id)
       return;
     auto& added = *find(id);
-    if (!std::holds_alternative<command>(added.body))
+    if (!is_command)
       return queue(id);
-    if (!added.own && line_.size() == 0 && flow_.has_space())
+    if (line_.size() == 0 && flow_.has_space() && (!added.own || can_number()))
       return launch(id, added);
-    added.phase = call_phase::waiting;
+    detail::enter(added, call_phase::waiting);
     line_.push_back(id, added);
     if (added.origin) // the refusal must arrive before the sender gives up
       calls_.schedule(added, added.deadline - (added.deadline - added.taken_at) / 4);
@@ -69,7 +74,8 @@ public:
   [[nodiscard]] bool has_space_for(const call& c) const {
     const bool is_vital = c.lane != detail::call_lane::plain;
     const auto reserve = c.origin || is_vital ? options_.bytes_max / 2 : 0;
-    return calls_.size() - gaps_open_ < options_.calls_max + (is_vital ? options_.calls_max / 2 : 0)
+    return calls_.size() - session_.gaps_open()
+               < options_.calls_max + (is_vital ? options_.calls_max / 2 : 0)
            && calls_.bytes() - std::min(reserve, calls_.bytes()) + weight_of(c.body)
                   <= options_.bytes_max;
   }
@@ -84,7 +90,7 @@ public:
         refuse(c, errc::overloaded, "too many open calls: calls_max or bytes_max is reached");
       return {};
     }
-    own_open_ += c.own ? 1 : 0;
+    own_open_ += c.own && !c.http ? 1 : 0;
     internal_open_ += c.internal ? 1 : 0;
     return calls_.add(std::move(c));
   }
@@ -108,13 +114,14 @@ public:
   [[nodiscard]] std::size_t size() const { return calls_.size(); }
   /// Returns the number of open calls, without internal calls.
   [[nodiscard]] std::size_t waited_for() const { return calls_.size() - internal_open_; }
-  [[nodiscard]] std::size_t own_open() const { return own_open_; } ///< open calls with `own` set
+  /// Returns the number of open own commands, without those over HTTP.
+  [[nodiscard]] std::size_t own_open() const { return own_open_; }
   /// Returns the number of attempts at other nodes, without the first of each call.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
   [[nodiscard]] const call_counters& counters() const { return counters_; }
   [[nodiscard]] call_counters& counters() { return counters_; }
-  [[nodiscard]] call_window& window() { return window_; }
-  [[nodiscard]] const call_window& window() const { return window_; }
+  [[nodiscard]] call_window& window() { return session_.numbers; }
+  [[nodiscard]] const call_window& window() const { return session_.numbers; }
   [[nodiscard]] bool waits_for_session() const { return line_.has_own(); }
   [[nodiscard]] detail::command_flow& flow() { return flow_; }
   [[nodiscard]] bool anything_held() const { return !held_.empty(); }
@@ -141,6 +148,23 @@ public:
     return calls_.select(wanted);
   }
 
+  /// Returns the rule that the open calls break, or null. Reads all of them.
+  [[nodiscard]] const char* broken_rule() const {
+    const char* broken = nullptr;
+    std::size_t own = 0, waiting = 0, flying = 0, parked = 0;
+    static_cast<void>(calls_.select([&](const call& c) {
+      broken = broken ? broken : detail::broken_rule(c);
+      own += c.own && !c.http ? 1 : 0;
+      waiting += c.phase == call_phase::waiting ? 1 : 0;
+      flying += c.flight.bytes > 0 ? 1 : 0;
+      parked += c.phase == call_phase::parked ? 1 : 0;
+      return false;
+    }));
+    const bool are_counted = own == own_open_ && waiting <= line_.size()
+                             && flying == flow_.open_in_flight() && (parked == 0 || regroups_);
+    return broken || are_counted ? broken : "each call is in the queue or the count of its phase";
+  }
+
   // -- attempts ----------------------------------------------------------------------------------
 
   /// Queues the parked commands in the order of their numbers. Waits while any numbered command of
@@ -154,7 +178,7 @@ public:
       return;
     std::erase_if(held_, [&](ticket id) { return !find(id) || is_parked(id); });
     std::ranges::sort(line, {}, [this](ticket id) { return command_of(id).number; });
-    if (!line.empty() && command_of(line.front()).session != window_.session())
+    if (!line.empty() && command_of(line.front()).session != window().session())
       return leave_session(line);
     regroups_ = false;
     for (const auto id : line)
@@ -164,33 +188,31 @@ public:
 
   /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
-    if (!window_.open() && !asks_for_session() && line_.has_own())
-      take_internal(open_session{}, now);
+    if (auto asked = line_.has_own() ? session_.opening() : std::nullopt)
+      take_internal(std::move(*asked), now);
   }
 
   /// Takes the next step to make the session in use that of the member whose first session is
   /// `first`. Opens a session if there is none. Returns the time at which to repeat a failed step.
   [[nodiscard]] std::optional<instant> want_resumed(session_id first, instant now) {
-    const auto current = window_.session();
-    if (asks_for_session() || (current && (current == first || current == resumed_)))
-      return std::nullopt;
-    if (current == resuming_ && now < resume_again_)
-      return resume_again_;
-    resuming_ = current;
-    resume_again_ = now + resume_pause;
-    take_internal(current ? request_body{resume_session{first, current}} : open_session{}, now);
-    return std::nullopt;
+    auto [asked, again] = session_.resuming(first, now);
+    if (asked)
+      take_internal(std::move(*asked), now);
+    return again;
   }
 
   /// Queues as many waiting commands to be sent as there is space for. Numbers its own commands, of
   /// which the session may have `limit` open.
   void number_waiting(std::uint32_t limit, instant now = {}) {
+    numbers_max_ = limit;
     if (flow_.has_missed(now))
       refuse_late_retries(now);
     flow_.begin_pass(now);
     const bool have_waited = is_full_ && (flow_.advances(now) || flow_.has_missed(now));
+    if (have_waited && now >= next_sweep_)
+      refuse_abandoned(now);
     line_.serve(
-        flow_, [&] { return !regroups_ && window_.open() && !window_.full(limit); },
+        flow_, now, [this] { return can_number(); },
         [&](ticket id) {
           auto* c = find(id);
           if (c && have_waited && c->taken_at < now && flow_.is_too_late(*c, now))
@@ -200,7 +222,7 @@ public:
           return find(id) != nullptr;
         });
     flow_.end_pass(now);
-    is_full_ = line_.is_jammed() || (line_.has_own() && window_.full(limit));
+    is_full_ = line_.is_jammed() || (line_.has_own() && window().full(limit));
     counters_.waiting = line_.size();
     counters_.flight_bytes = flow_.window().used().bytes;
     counters_.flight_time = flow_.window().latency();
@@ -231,14 +253,14 @@ public:
       if (c.settling)
         return settle{written->session, written->number};
       if (c.own)
-        window_.refresh(*written);
+        window().refresh(*written);
     }
     return c.body;
   }
 
   /// Returns `request::follows` for the call's next attempt.
   [[nodiscard]] request_number follows(const call& c) const {
-    return c.own ? window_.follows(std::get<command>(c.body)) : c.follows;
+    return c.own ? window().follows(std::get<command>(c.body)) : c.follows;
   }
 
   /// Begins an attempt at another node. Returns the request to send.
@@ -253,7 +275,7 @@ public:
     ++c.attempts;
     c.at = at;
     c.sent_at = now;
-    c.phase = call_phase::sent;
+    detail::enter(c, call_phase::sent);
     calls_.schedule(c, std::min(c.deadline, now + time_left + options_.answer_grace));
     c.may_queue = c.flight.bytes > 0 && flow_.is_loaded();
     return {fresh, next_body(c),
@@ -351,7 +373,7 @@ public:
   /// Takes a reply that leaves the rest of the attempt to this node's replica.
   void continue_here(call& c, instant now) {
     progress_.came(c, now);
-    c.phase = call_phase::asking;
+    detail::enter(c, call_phase::asking);
     calls_.schedule(c, c.deadline);
   }
 
@@ -381,7 +403,7 @@ public:
 
   /// Closes calls whose deadline has passed, and retries calls whose pause or attempt has expired.
   /// Calls `silent(call)` for each attempt that got no reply in time.
-  template <class Silent> void look_at_due(instant now, Silent silent) {
+  template <class Silent> void look_at_due(instant now, Silent silent, bool has_leader = true) {
     if (now < next_look_)
       return;
     const auto due = calls_.due(now);
@@ -403,7 +425,9 @@ public:
         flow_.note_miss(now);
       if (c->phase == call_phase::proposed)
         flow_.outlive(id, *c);
-      if (c->phase == call_phase::waiting && (c->origin || (is_full_ && flow_.advances(now))))
+      if (c->phase == call_phase::waiting && c->origin)
+        turn_away(id, has_leader, now);
+      else if (c->phase == call_phase::waiting && is_full_ && flow_.advances(now))
         crowd_out(id);
       else if (now >= c->deadline)
         close(id, tl::unexpected{why_expired(*c, now)});
@@ -435,12 +459,8 @@ public:
     auto c = calls_.remove(id);
     flow_.end(c, was_served(result));
     if (c.own) {
-      --own_open_;
-      const auto& written = std::get<command>(c.body);
-      const auto code = result ? errc::none : result.error().code;
-      window_.close(written, is_uncertain(code));
-      if (result || is_uncertain(code) || code == errc::reply_too_large)
-        note_effect(written);
+      own_open_ -= c.http ? 0 : 1;
+      session_.close(std::get<command>(c.body), result ? errc::none : result.error().code);
     }
     if (c.internal) {
       --internal_open_;
@@ -472,8 +492,18 @@ private:
   /// Minimum time between two passes over the due calls, so that each pass handles many.
   static constexpr interval look_pause = std::chrono::milliseconds{1};
 
-  /// Minimum time between two equal steps of `want_resumed`, each of which may append an entry.
-  static constexpr interval resume_pause = std::chrono::seconds{1};
+  /// Minimum time between two searches for callers that have hung up.
+  static constexpr interval sweep_pause = std::chrono::milliseconds{100};
+
+  /// A nearly full node still takes the calls of a route with this part of the line, or as many
+  /// calls.
+  static constexpr std::size_t minor_route = 8;
+
+  /// Number of times that the time of an attempt doubles, with its repetitions and a full window.
+  static constexpr std::uint32_t doublings_max = 3;
+
+  /// Multiple of the slowest recent reply that an attempt allows. Rounds can grow as fast.
+  static constexpr int slowest_margin = 4;
 
   /// Time after `retry_after` for which a refusal explains why commands expire.
   static constexpr interval obstacle_time = std::chrono::seconds{1};
@@ -490,8 +520,8 @@ private:
   [[nodiscard]] interval attempt_time(const call& c, instant now) const {
     const auto doublings = c.attempts + (line_.is_jammed() ? 1 : 0);
     const auto most = flow_.attempt_max() / (std::holds_alternative<open_session>(c.body) ? 2 : 1);
-    return std::max({first_attempt_ * (1 << std::min<std::uint32_t>(doublings, 3)),
-                     std::min(4 * progress_.slowest(now), most),
+    return std::max({first_attempt_ * (1 << std::min(doublings, doublings_max)),
+                     std::min(slowest_margin * progress_.slowest(now), most),
                      byte_time * static_cast<std::int64_t>(c.weight_bytes)});
   }
 
@@ -501,13 +531,16 @@ private:
                     flow_.queued_until(c) + options_.answer_grace);
   }
 
+  [[nodiscard]] bool can_number() const {
+    return !regroups_ && window().open() && !window().full(numbers_max_);
+  }
+
   void launch(ticket id, call& c) {
     if (c.own)
-      window_.number(std::get<command>(c.body));
+      window().number(std::get<command>(c.body));
     flow_.begin(c);
     calls_.schedule(c, c.deadline);
-    c.phase = call_phase::held;
-    held_.push_back(id);
+    queue(id);
   }
 
   /// Refuses a command for which a burst leaves no time. A peer may have more time, and a host
@@ -516,6 +549,33 @@ private:
     const bool repeats = find(id)->origin || find(id)->lane == detail::call_lane::hosts;
     close(id, tl::unexpected{detail::crowded_out(repeats ? errc::busy : errc::overloaded)},
           options_.retry_after);
+  }
+
+  /// Ends the wait of a peer's command. `busy` would keep a client at a node that cannot serve it.
+  void turn_away(ticket id, bool has_leader, instant now) {
+    if (!has_leader)
+      close(id, fail(errc::no_leader, "this node has no contact with a leader"));
+    else if (!flow_.advances_for(*find(id), now))
+      close(id, fail(errc::timed_out, "the earlier commands of this node do not advance"));
+    else
+      crowd_out(id);
+  }
+
+  /// Refuses the waiting commands whose callers have hung up. A half-closed connection looks the
+  /// same, so they still get a reply.
+  void refuse_abandoned(instant now) {
+    next_sweep_ = now + sweep_pause;
+    const auto all
+        = calls_.select([](const call& c) { return is_write(c.body) && c.http.has_left(); });
+    for (const auto id : all) {
+      auto& c = *find(id);
+      line_.note_hang_up(c, now);
+      c.http.has_hung_up = nullptr;
+      if (c.phase == call_phase::waiting)
+        close(id, fail(errc::overloaded, "the caller has closed its connection in a burst"));
+    }
+    if (!all.empty())
+      forget_closed();
   }
 
   /// Refuses the commands whose next attempt would be too short for the line of the peer.
@@ -550,16 +610,9 @@ private:
                                           : at_deadline(c);
   }
 
-  [[nodiscard]] bool asks_for_session() const { return internal_open_ > gaps_open_; }
-
-  /// Lets the log decide the numbers in doubt, unless an earlier attempt at that is open.
   void settle_gaps(instant now) {
-    if (gaps_open_ > 0)
-      return;
-    for (const auto number : window_.gaps()) {
-      ++gaps_open_;
-      take_internal(settle{window_.session(), number}, now);
-    }
+    for (const auto& gap : session_.settling())
+      take_internal(gap, now);
   }
 
   void take_internal(request_body body, instant now) {
@@ -585,21 +638,21 @@ private:
     auto& c = *calls_.find(id);
     calls_.schedule(c, c.deadline);
     if (has_number(c)) {
+      detail::enter(c, call_phase::parked);
       stop_own();
-      c.phase = call_phase::parked;
     } else {
       queue(id);
     }
   }
 
   void queue(ticket id) {
-    find(id)->phase = call_phase::held;
+    detail::enter(*find(id), call_phase::held);
     held_.push_back(id);
   }
 
   void pause(ticket id, instant until) {
     auto& c = *calls_.find(id);
-    c.phase = call_phase::paused;
+    detail::enter(c, call_phase::paused);
     calls_.schedule(c, std::min(until, c.deadline));
     if (c.own)
       stop_own();
@@ -610,17 +663,12 @@ private:
     if (std::exchange(regroups_, true))
       return;
     for (const auto id : calls_.select(has_number))
-      if (auto& phase = find(id)->phase; phase == call_phase::held)
-        phase = call_phase::parked;
-  }
-
-  void note_effect(const command& c) {
-    if (c.session != last_effect_.first || c.number > last_effect_.second)
-      last_effect_ = {c.session, c.number};
+      if (auto& c = *find(id); c.phase == call_phase::held)
+        detail::enter(c, call_phase::parked);
   }
 
   void lose_session(session_id id) {
-    window_.lost(id);
+    window().lost(id);
     stop_own();
   }
 
@@ -640,48 +688,21 @@ private:
   /// Makes an unapplied command the next to get a number, unless it would follow a successor.
   void renew(ticket id) {
     auto& written = command_of(id);
-    if (written.session == last_effect_.first && written.number < last_effect_.second)
+    if (session_.is_overtaken(written))
       return close(id, fail(errc::not_applied, "its session has ended after a later command"));
     written.session = {};
     written.number = {};
     auto& c = *find(id);
     flow_.end(c, false);
-    c.phase = call_phase::waiting;
+    detail::enter(c, call_phase::waiting);
     line_.push_front(id, c);
   }
 
   void end_internal(const call& c, const expected<reply>& result) {
-    if (const auto* resuming = std::get_if<resume_session>(&c.body))
-      end_resuming(resuming->successor, result ? errc::none : result.error().code);
-    else if (std::holds_alternative<open_session>(c.body))
-      end_opening(result);
-    else if (const auto* gap = std::get_if<settle>(&c.body))
-      end_settling(*gap, result ? errc::none : result.error().code);
-  }
-
-  /// Takes the result for a gap. Only these codes prove that no late copy can still be applied.
-  void end_settling(const settle& gap, errc code) {
-    --gaps_open_;
-    if (code == errc::none || code == errc::not_applied || code == errc::reply_too_large)
-      window_.close({.session = gap.session, .number = gap.number});
-  }
-
-  /// Takes the result of `resume_session`. A rejected session stays portable.
-  void end_resuming(session_id successor, errc code) {
-    if (code == errc::session_unknown)
-      lose_session(successor);
-    else if (code == errc::none || code == errc::rejected)
-      resumed_ = successor;
-  }
-
-  /// Takes the result of `open_session`. Without a reply, the next `want_session` tries again. If
-  /// the first request succeeded anyway, its session stays unused and expires.
-  void end_opening(const expected<reply>& result) {
-    if (result)
-      window_.opened(session_id{result->index.value});
-    else if (meaning_of(result.error().code) == attempt_meaning::final_word
-             || meaning_of(result.error().code) == attempt_meaning::refused
-             || result.error().code == errc::machine_stopped)
+    const auto effect = session_.end(c.body, result);
+    if (effect.lost)
+      lose_session(effect.lost);
+    if (effect.fails_waiting)
       fail_waiting(result.error());
   }
 
@@ -696,23 +717,19 @@ private:
   interval first_attempt_;
   reply_progress progress_;
   call_table calls_;
-  call_window window_;
+  detail::own_session session_;
   detail::command_flow flow_;
   detail::waiting_line line_;
-  std::vector<ticket> held_;    ///< to be sent
-  std::vector<ticket> sending_; ///< used only in `each_held`, which reuses its capacity
-  bool is_full_ = false;        ///< the line waits for the commands in flight
-  bool regroups_ = false;       ///< own commands wait for `regroup`
-  /// The newest closed own command that may have been applied.
-  std::pair<session_id, request_number> last_effect_ = {};
+  std::vector<ticket> held_;      ///< to be sent
+  std::vector<ticket> sending_;   ///< used only in `each_held`, which reuses its capacity
+  bool is_full_ = false;          ///< the line waits for the commands in flight
+  bool regroups_ = false;         ///< own commands wait for `regroup`
+  std::uint32_t numbers_max_ = 0; ///< the last `limit` of `number_waiting`
   std::size_t own_open_ = 0;
   std::size_t internal_open_ = 0;
-  std::size_t gaps_open_ = 0; ///< the internal calls that settle a gap
-  failure obstacle_ = {};     ///< the newest error that has made own commands wait
+  failure obstacle_ = {}; ///< the newest error that has made own commands wait
   instant obstacle_until_ = {};
-  session_id resumed_ = {};  ///< the last session for which `resume_session` has a final result
-  session_id resuming_ = {}; ///< the session in use at the last step of `want_resumed`
-  instant resume_again_ = {};
+  instant next_sweep_ = {};
   instant next_look_ = {};
   std::uint64_t retries_ = 0;
   call_counters counters_;

@@ -185,6 +185,7 @@ public:
   [[nodiscard]] cluster_id cluster() const { return known_.cluster(); }
   [[nodiscard]] session_id session() const { return calls_.window().session(); }
   [[nodiscard]] std::size_t open_calls() const { return calls_.size(); }
+  [[nodiscard]] const char* broken_rule() const { return calls_.broken_rule(); }
   [[nodiscard]] call_space space() const { return calls_.space(); }
   [[nodiscard]] const client_options& options() const { return options_; }
   [[nodiscard]] std::uint64_t retries() const { return calls_.retries(); }

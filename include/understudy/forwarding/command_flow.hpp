@@ -42,6 +42,11 @@ public:
   [[nodiscard]] std::optional<instant> rests_until() const { return rests_until_; }
   [[nodiscard]] const flow_window& window() const { return window_; }
 
+  /// Returns the number of open commands in flight.
+  [[nodiscard]] std::size_t open_in_flight() const {
+    return window_.used().items - expired_.size();
+  }
+
   [[nodiscard]] bool has_space() const {
     return window_.has_space() && window_.used().bytes < bytes_max_ && !rests_until_;
   }
@@ -49,21 +54,22 @@ public:
   /// Returns true if so much is in flight that a further command may wait in the peer's line.
   [[nodiscard]] bool is_loaded() const {
     constexpr auto first = flow_window::first_limit;
-    return !window_.has_space() || window_.used().items > first.items / 8
-           || window_.used().bytes > first.bytes / 8;
+    return !window_.has_space() || window_.used().items > first.items / light_share
+           || window_.used().bytes > first.bytes / light_share;
   }
 
   /// Returns true if a command that has waited would risk an unknown outcome.
   [[nodiscard]] bool is_too_late(const call& c, instant now) const {
-    if (c.lane != call_lane::plain)
+    if (goes_first(c.lane) && !c.http)
       return false; // hosts and leases repeat a command whatever its outcome
     if (c.origin)   // a refusal makes the peer repeat all later commands
-      return c.deadline - now < window_.latency() * 3 / 2;
+      return c.deadline - now < with_margin(window_.latency());
     // In a long burst all commands leave the line this late, so a longer wait widens the margin.
-    const auto needed
-        = std::max({window_.latency(), std::min(window_.newest_delay(now), 4 * backlog()),
-                    has_missed(now) ? backlog() : interval{0}});
-    return c.deadline - now < std::clamp(now - c.taken_at, needed * 3 / 2, needed * 8);
+    const auto needed = std::max({window_.latency(),
+                                  std::min(window_.newest_delay(now), stall_backlogs * backlog()),
+                                  has_missed(now) ? backlog() : interval{0}});
+    return c.deadline - now
+           < std::clamp(now - c.taken_at, with_margin(needed), margin_max * needed);
   }
 
   /// Records a sign that the cluster serves commands.
@@ -74,11 +80,17 @@ public:
     return now < advanced_at_ + memory + window_.latency();
   }
 
+  /// Returns true if the commands in flight have advanced while `c` has waited, or within their
+  /// usual time. Only then may a peer be told to stay.
+  [[nodiscard]] bool advances_for(const call& c, instant now) const {
+    return advanced_at_ >= c.taken_at || now < advanced_at_ + with_margin(window_.latency());
+  }
+
   /// Records that an attempt was too short for a burst. The measured time may be too short as well.
-  void note_miss(instant now) { missed_until_ = now + memory + 4 * timeout_; }
+  void note_miss(instant now) { missed_until_ = now + memory + miss_attempts * timeout_; }
   [[nodiscard]] bool has_missed(instant now) const { return now < missed_until_; }
 
-  [[nodiscard]] interval attempt_max() const { return 16 * timeout_; }
+  [[nodiscard]] interval attempt_max() const { return attempts_max * timeout_; }
 
   /// Returns the time until which a sent command probably waits in the line of its peer.
   [[nodiscard]] instant queued_until(const call& c) const {
@@ -97,7 +109,7 @@ public:
   void end_pass(instant now) {
     window_.begin_round(now);
     if (slows_ && !rests_until_ && !has_space())
-      rests_until_ = now + 3 * std::clamp(window_.latency(), backlog(), timeout_);
+      rests_until_ = now + (1 + rest_rounds) * std::clamp(window_.latency(), backlog(), timeout_);
   }
 
   void begin(call& c) { c.flight = window_.add(c.weight_bytes); }
@@ -123,7 +135,24 @@ private:
   /// Least time for which a sign of a burst counts.
   static constexpr interval memory = std::chrono::seconds{1};
 
-  /// A sender allows more, so that its next commands wait at the leader when their turn comes.
+  /// Part of the first window that a peer takes without a wait, even beside other senders.
+  static constexpr std::size_t light_share = 8;
+  /// Multiple of the backlog beyond which a slow round shows a stall, which predicts nothing.
+  static constexpr int stall_backlogs = 4;
+  /// Largest multiple of a round that a command needs. Rounds vary most at the end of a long line.
+  static constexpr int margin_max = 8;
+  /// Number of timeouts in which the repetitions of a missed attempt come back.
+  static constexpr int miss_attempts = 4;
+  /// Longest attempt, in timeouts. It bounds the time that a lost request costs in a burst.
+  static constexpr int attempts_max = 16;
+  /// Rounds of rest after a full window, which leave a successor two thirds of the capacity.
+  static constexpr int rest_rounds = 2;
+
+  /// The next round may be half as long again as the last ones, because the window grows.
+  [[nodiscard]] static interval with_margin(interval round) { return round * 3 / 2; }
+
+  /// A leader's backlog leaves most of an attempt to the way and to the line. A sender allows more,
+  /// so that its next commands wait at the leader when their turn comes.
   [[nodiscard]] interval backlog() const { return leads_ ? timeout_ / 4 : timeout_ * 3 / 4; }
 
   interval timeout_;

@@ -69,7 +69,11 @@ public:
   // -- callers -----------------------------------------------------------------------------------
 
   void on(local_call& m, instant now, outbox& out) {
-    call c{.caller = m.id, .body = std::move(m.body), .urgent = m.urgent, .lane = m.lane};
+    call c{.caller = m.id,
+           .body = std::move(m.body),
+           .urgent = m.urgent,
+           .lane = m.lane,
+           .http = std::move(m.http)};
     const auto* written = std::get_if<command>(&c.body);
     c.own = written && !written->session;
     c.offline = written && options_.accept_offline && !finder_.known();
@@ -77,8 +81,8 @@ public:
       c.deadline = now + (c.offline ? options_.offline_patience : options_.calls.deadline_default);
     else
       c.deadline = std::min(m.deadline, now + options_.calls.deadline_max);
-    c.crowded
-        = c.own && c.lane == detail::call_lane::plain && calls_.own_open() >= rules_.session_window;
+    c.crowded = c.own && c.lane == detail::call_lane::plain && !c.http
+                && calls_.own_open() >= rules_.session_window;
     if (c.crowded && (!options_.wait_for_window || calls_.is_nearly_full()))
       return calls_.refuse(c, errc::overloaded,
                            "this node has as many open commands as session_window allows");
@@ -269,10 +273,11 @@ public:
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
-    calls_.look_at_due(now, [&](const call& c) {
+    const auto note_silence = [&](const call& c) {
       if (now < c.deadline) // otherwise the caller's deadline may just have been short
         finder_.silent(c.at);
-    });
+    };
+    calls_.look_at_due(now, note_silence, finder_.known() || finder_.relay());
     reads_.leave_blocked_replica(calls_, view(), now, out);
     reconcile_offline();
     calls_.regroup(now);
@@ -300,6 +305,7 @@ public:
   }
 
   [[nodiscard]] std::size_t open_calls() const { return calls_.size(); }
+  [[nodiscard]] const char* broken_rule() const { return calls_.broken_rule(); }
   [[nodiscard]] call_space space() const {
     const auto now = calls_.space(rules_.session_window);
     return {now.free, roster() ? now.most : calls_.space().most}; // the cluster may allow more
@@ -446,10 +452,11 @@ private:
   }
 
   void ask(ticket id, call& c, log_index at_least, outbox& out) {
-    c.phase = call_phase::asking;
+    detail::enter(c, call_phase::asking);
     const auto& asked = std::get<query>(c.body);
     const auto quiet_for = asked.consistency == consistency::session ? asked.age_max : interval{0};
-    out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.origin, quiet_for, c.deadline});
+    out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.origin, quiet_for, c.deadline,
+                         c.http});
   }
 
   /// Returns null if the attempt `id` at the node `at` was abandoned.
@@ -555,7 +562,7 @@ private:
   void serve(ticket id, call& c) {
     const auto* foreign = c.own ? nullptr : std::get_if<command>(&c.body);
     if (auto* copies = copies_of(c)) {
-      c.phase = call_phase::proposed;
+      detail::enter(c, call_phase::proposed);
       calls_.flow().end(c, false);
       std::erase_if(*copies, [this](ticket earlier) { return !calls_.find(earlier); });
       copies->push_back(id);
@@ -565,7 +572,7 @@ private:
       calls_.close(id, std::move(*known));
       ++calls_.counters().copies;
     } else if (is_write(c.body)) {
-      c.phase = call_phase::proposed;
+      detail::enter(c, call_phase::proposed);
       if (foreign)
         copies_.proposed(id, *foreign);
       // This node never resends a forwarded request, so the body can be moved.
@@ -573,7 +580,7 @@ private:
                        payload_of(c.last_hop ? std::move(c.body) : calls_.next_body(c), payloads_),
                        c.last_hop || c.urgent, calls_.follows(c));
     } else {
-      c.phase = call_phase::reading;
+      detail::enter(c, call_phase::reading);
       c.reads_here = false;
       serving_.read(id);
     }

@@ -110,13 +110,15 @@ public:
 
   void note_reply(instant now) { replied_at_ = now; }
 
-  /// Only a refusal by the state machine is final. The leader may know a query that this node
-  /// lacks. A busy replica may have had the entries after the query in its mailbox.
+  /// Only a refusal by the state machine or for its load is final. The leader may know a query that
+  /// this node lacks. A busy replica may have had the entries after the query in its mailbox.
   void end(call_tracker& calls, call& c, replica_answer& m, const core_view& view, outbox& out) {
     const auto code = m.result ? errc::none : m.result.error().code;
-    if (const auto index = std::exchange(c.read_index, {});
-        code == errc::timed_out && index != log_index{} && index <= view.commit)
+    const auto index = std::exchange(c.read_index, {});
+    if (code == errc::timed_out && index != log_index{} && index <= view.commit)
       return out.tell(question(m.id, c, index, {}));
+    if (code == errc::overloaded && index <= m.applied)
+      return calls.close(m.id, tl::unexpected{std::move(m.result.error())});
     if (!m.result && code != errc::rejected) {
       c.reads_here = code == errc::timed_out; // then the next attempt counts a miss
       return calls.lose_attempt(m.id, code);
@@ -161,7 +163,7 @@ private:
 
   [[nodiscard]] static ask_replica question(ticket id, const call& c, log_index index,
                                             instant until) {
-    return {id, std::get<query>(c.body).body, index, until, !c.origin, {}, c.deadline};
+    return {id, std::get<query>(c.body).body, index, until, !c.origin, {}, c.deadline, c.http};
   }
 
   /// Replaces the attempts of queries with one request for an index.

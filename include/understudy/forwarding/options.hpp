@@ -78,7 +78,8 @@ struct forwarder_options {
   /// `spawn_node` sets it to twice `core.election_timeout_max`.
   interval proof_time{0};
   /// Lets commands beyond `session_window` wait until their deadline, before they fail with
-  /// `overloaded`. They leave a quarter of `calls_max` and of `bytes_max` to other calls.
+  /// `overloaded`, as those over HTTP always do. They leave a quarter of `calls_max` and of
+  /// `bytes_max` to other calls.
   bool wait_for_window = false;
   /// Internal: maximum time for which a leader slows a burst for the successor of a stopping voter.
   /// `spawn_node` sets it to `monitor.leave_limit`.

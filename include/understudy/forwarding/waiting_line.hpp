@@ -2,101 +2,139 @@
 #pragma once
 
 /// \file
-/// Keeps the commands that wait for their first attempt, and gives each sender a share.
-///
-/// Each session has a lane, which keeps its order. While the commands wait for space, the lanes
-/// take turns with equal shares of the window (deficit round robin).
+/// Keeps the commands that wait for their first attempt, in their order of service:
+/// docs/internals/flow.md.
 
+#include <understudy/core/http_caller.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/tools/turns.hpp>
 #include <understudy/forwarding/call.hpp>
 #include <understudy/forwarding/command_flow.hpp>
 
+#include <array>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
-#include <iterator>
-#include <map>
-#include <utility>
+#include <span>
 #include <vector>
 
 namespace understudy::detail {
 
-/// Waiting commands by ticket. Own commands have no session yet, and a lane for each `call_lane`.
+/// Waiting commands by ticket.
 class waiting_line {
 public:
-  void push_back(ticket id, const call& c) { lane_of(c).push_back({id, c.weight_bytes}); }
-  void push_front(ticket id, const call& c) { lane_of(c).push_front({id, c.weight_bytes}); }
+  void push_back(ticket id, const call& c) { add(id, c, false); }
+  void push_front(ticket id, const call& c) { add(id, c, true); }
 
-  [[nodiscard]] std::size_t size() const { return own_ + others_; }
+  [[nodiscard]] std::size_t size() const { return all_.size(); }
   [[nodiscard]] bool has_own() const { return own_ > 0; }
+
+  /// Returns the number of waiting commands with the sender and the route of `c`.
+  [[nodiscard]] std::size_t size_like(const call& c) const {
+    const auto path = path_of(c);
+    return all_.size(std::span{path}.first(3));
+  }
 
   /// Returns true if the last `serve` has ended for lack of space.
   [[nodiscard]] bool is_jammed() const { return is_jammed_; }
 
+  void note_hang_up(const call& c, instant now) { patience_.note_hang_up(now - c.taken_at, now); }
+
   /// Passes commands to `take(ticket)` while `flow` has space, and own commands only while
   /// `can_number()`. `take` returns false for a command that has ended, which costs no turn.
-  void serve(const command_flow& flow, auto can_number, auto take) {
-    for (auto at = lanes_.lower_bound(turn_); others_ > 0 || (own_ > 0 && can_number());) {
-      if (at == lanes_.end())
-        at = lanes_.begin();
-      const bool is_own = !at->first.first;
-      auto& [queue, credit] = at->second;
-      for (turn_ = at->first; !queue.empty() && (!is_own || can_number());) {
-        const auto next = queue.front();
-        if (!flow.has_space()) {
-          is_jammed_ = true;
-          return;
-        }
-        const auto cost
-            = is_jammed_ && queue.size() < size() ? flow.window().places_of(next.bytes) : 0;
-        if (credit < cost) {
-          ++credit;
-          break;
-        }
-        queue.pop_front();
-        --(is_own ? own_ : others_);
-        if (take(next.id))
-          credit -= cost;
-      }
-      at = queue.empty() && !is_own ? lanes_.erase(at) : std::next(at);
-      turn_ = at == lanes_.end() ? lane_id{} : at->first;
+  void serve(const command_flow& flow, instant now, auto can_number, auto take) {
+    while (size() > 0 && flow.has_space()) {
+      const rules terms{flow.window(), patience_, now, can_number()};
+      const auto* next = all_.next(terms);
+      if (!next)
+        break;
+      own_ -= next->is_own ? 1 : 0;
+      all_.pop(terms, take(next->id) ? terms.cost_of(*next) : 0);
     }
-    is_jammed_ = false;
+    is_jammed_ = size() > own_ || (own_ > 0 && can_number());
   }
 
   /// Removes and returns the commands for which `wanted(ticket)` holds.
   std::vector<ticket> extract(auto wanted) {
     std::vector<ticket> found;
-    for (auto& [name, one] : lanes_)
-      (name.first ? others_ : own_) -= std::erase_if(
-          one.queue, [&](const place& p) { return wanted(p.id) && found.emplace_back(p.id); });
-    std::erase_if(lanes_, [](const auto& one) { return one.second.queue.empty(); });
+    all_.erase_if([&](const place& one) {
+      if (!wanted(one.id))
+        return false;
+      own_ -= one.is_own ? 1 : 0;
+      found.push_back(one.id);
+      return true;
+    });
     return found;
   }
 
 private:
-  using lane_id = std::pair<session_id, call_lane>;
+  /// Weight up to which a call over HTTP does not wait behind the larger calls of its route.
+  static constexpr std::size_t small_bytes = 1 << 10;
 
   struct place {
     ticket id;
     std::size_t bytes;
+    instant since;
+    bool is_own;
+    bool keeps_order;
   };
 
+  struct rules {
+    const flow_window& window;
+    const caller_patience& patience;
+    instant now;
+    bool can_number;
+
+    [[nodiscard]] std::size_t cost_of(const place& one) const {
+      return window.places_of(one.bytes);
+    }
+    [[nodiscard]] bool skips(const place& oldest) const {
+      return !oldest.keeps_order && patience.prefers_newest(oldest.since, now);
+    }
+  };
+
+  /// The innermost queue of `turns`.
   struct lane {
-    std::deque<place> queue;
-    std::size_t credit = 0; ///< places in the window that it may take
+    using item = place;
+    std::deque<place> places = {};
+
+    [[nodiscard]] std::size_t size(std::span<const std::uint64_t> = {}) const {
+      return places.size();
+    }
+    void add(std::span<const std::uint64_t>, const place& one, bool is_first) {
+      is_first ? places.push_front(one) : places.push_back(one);
+    }
+    [[nodiscard]] const place* next(const rules& by) const {
+      if (places.front().is_own && !by.can_number)
+        return nullptr;
+      return by.skips(places.front()) ? &places.back() : &places.front();
+    }
+    void pop(const rules& by, std::size_t) {
+      by.skips(places.front()) ? places.pop_back() : places.pop_front();
+    }
+    std::size_t erase_if(const auto& wanted) { return std::erase_if(places, wanted); }
   };
 
-  std::deque<place>& lane_of(const call& c) {
-    ++(c.own ? own_ : others_);
-    const auto session = std::get<command>(c.body).session;
-    UNDERSTUDY_ASSERT(c.own == !session, "exactly the own commands wait without a session");
-    return lanes_[{session, c.own ? c.lane : call_lane::plain}].queue;
+  /// Returns the keys by which commands take turns: the work that goes first and all other work,
+  /// then the senders, their routes, and the sessions. Own commands have no session yet.
+  [[nodiscard]] static std::array<std::uint64_t, 4> path_of(const call& c) {
+    const std::uint64_t route
+        = c.http ? std::uint64_t{c.http.route} << 1 | (weight_of(c.body) > small_bytes ? 1 : 0)
+                 : (c.lane == call_lane::hosts ? 1 : 0);
+    return {goes_first(c.lane) ? 0U : 1U, c.origin.value, route,
+            std::get<command>(c.body).session.value};
   }
 
-  std::map<lane_id, lane> lanes_;
-  lane_id turn_;
+  void add(ticket id, const call& c, bool is_first) {
+    UNDERSTUDY_ASSERT(c.own == !std::get<command>(c.body).session,
+                      "exactly the own commands wait without a session");
+    own_ += c.own ? 1 : 0;
+    all_.add(path_of(c), {id, c.weight_bytes, c.taken_at, c.own, !c.http}, is_first);
+  }
+
+  turns<turns<turns<turns<lane>>>> all_;
+  caller_patience patience_;
   std::size_t own_ = 0;
-  std::size_t others_ = 0;
   bool is_jammed_ = false;
 };
 

@@ -39,6 +39,7 @@ public:
 
   /// Calls `then` once the messages that are open now have their results.
   void after_open(std::function<void()> then) {
+    sender.flush();
     waiting_.emplace_back(sender.newest(), std::move(then));
   }
 
@@ -62,6 +63,8 @@ public:
 private:
   instant step(instant now) override {
     const auto wake = sender.step(now);
+    if (const auto refused = sender.take_refusals(); refused > 0)
+      source.body->shared->board.count_refused(errc::overloaded, refused);
     while (!waiting_.empty() && sender.has_ended(waiting_.front().first)) {
       waiting_.front().second();
       waiting_.erase(waiting_.begin());
@@ -164,15 +167,17 @@ UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from
 
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key,
-                                 const understudy::detail::kind_outline* types) {
+                                 const understudy::detail::kind_outline* types,
+                                 understudy::detail::http_caller http) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
+                   http = std::move(http),
                    types = by.source.first->accepts_types() ? nullptr : types,
                    guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.follow_switch(letter.body.version);
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
-                  std::move(guarded), std::move(key), types);
+                  std::move(guarded), std::move(key), types, std::move(http));
   });
 }
 
@@ -304,7 +309,8 @@ UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of
           [&](const bytes& body) { return reply{body, by->sending.actor().sender.index()}; }));
     };
     structures::detail::send_letter(*by, std::move(what), one.wants_answer, one.timeout,
-                                    std::move(with_index), std::move(one.key), one.types);
+                                    std::move(with_index), std::move(one.key), one.types,
+                                    std::move(one.http));
   };
   const auto ask
       = [by](name_query one, const std::stop_token& stop, result_taker<name_reply> then) {

@@ -22,6 +22,7 @@
 #include <understudy/replica/applied_digests.hpp>
 #include <understudy/replica/change_feed.hpp>
 #include <understudy/replica/counters.hpp>
+#include <understudy/replica/query_line.hpp>
 #include <understudy/replica/quiet_queries.hpp>
 #include <understudy/replica/reply_sums.hpp>
 #include <understudy/replica/session_table.hpp>
@@ -77,6 +78,9 @@ public:
   /// Takes the marks of the node's previous run. Call it before the first entry.
   void compare_replay(std::vector<digest_sum> marks) { sums_.emplace(std::move(marks)); }
   [[nodiscard]] const std::optional<detail::reply_sums>& sums() const { return sums_; }
+
+  /// Lets the replica measure its queries, which it needs to limit their time.
+  void use_clock(std::function<instant()> clock) { line_.use_clock(std::move(clock)); }
 
   /// The replica takes no snapshot while one of `checks` fails.
   void check_before_snapshots(std::shared_ptr<const detail::state_checks> checks) {
@@ -175,7 +179,7 @@ public:
     else if (now > m.expires)
       refuse(m.id, {errc::timed_out, "the state machine was busy until the deadline"}, out);
     else if (m.at_least <= at_.index && state_ != trust::torn)
-      answer_or_hold(m, now, out);
+      line_up(m, now, out);
     else if (m.at_least > at_.index && failed_)
       refuse(m.id, {errc::machine_stopped, failed_->why}, out);
     else if (m.until <= now)
@@ -206,6 +210,9 @@ public:
   /// Reports the entries that were applied since the last call.
   void settle(instant now, outbox& out) {
     tell_outcomes(out);
+    line_.settle(
+        now, out, [&](ask_replica& query) { answer_or_hold(query, now, out); },
+        [&](const ask_replica& query) { refuse_for_load(query, out); });
     views_.settle(sound() ? machine_.get() : nullptr, {at_.index, stamp_, cluster_}, now, out);
     feed_.settle(at_.index, now, out);
     if (told_ == at_.index)
@@ -246,7 +253,10 @@ public:
             .machine_version = knows_,
             .failed_entry = failed_ ? failed_->index : log_index{},
             .founded_at = founded_at_,
-            .has_one_version = blank_->kind().common_from > 0};
+            .has_one_version = blank_->kind().common_from > 0,
+            .queries = line_.count(),
+            .queries_waiting = line_.size(),
+            .query_time = line_.total_time()};
   }
 
   /// Returns the entry and the reason if the state machine has stopped.
@@ -681,9 +691,23 @@ private:
     return true;
   }
 
-  void answer_or_hold(const ask_replica& query, instant now, outbox& out) {
-    if (!answer(query, !failed_ && quiet_.may_hold(query), out))
+  void line_up(ask_replica& query, instant now, outbox& out) {
+    line_.add(query, now, [&](ask_replica& next) { answer_or_hold(next, now, out); });
+  }
+
+  void answer_or_hold(ask_replica& query, instant now, outbox& out) {
+    if (state_ == trust::torn) // since the query has entered the line
+      waiting_.add(std::move(query), out);
+    else if (!answer(query, !failed_ && quiet_.may_hold(query), out))
       quiet_.hold(query, now, out);
+  }
+
+  /// A peer's query expires with its attempt. A refusal would end a call that has more time.
+  void refuse_for_load(const ask_replica& query, outbox& out) const {
+    if (query.is_local)
+      refuse(query.id,
+             {errc::overloaded, "earlier queries keep the state machine busy until the deadline"},
+             out);
   }
 
   void refuse(ticket id, failure why, outbox& out) const {
@@ -699,7 +723,7 @@ private:
       return;
     quiet_.take_if([&](const ask_replica& query) { return answer(query, true, out); });
     waiting_.take_through(at_.index,
-                          [&](const ask_replica& query) { answer_or_hold(query, now, out); });
+                          [&](ask_replica& query) { line_up(query, line_.time_after(now), out); });
   }
 
   void tell_outcomes(outbox& out) {
@@ -727,6 +751,7 @@ private:
   std::optional<machine_failed> failed_;
   trust state_ = trust::sound;
   waiting_queries waiting_;
+  detail::query_line line_;
   detail::quiet_queries quiet_;
   change_feed feed_;
   draft_maker drafts_;

@@ -48,6 +48,8 @@ struct message_path {
 class json_calls final : public http_sessions::session_service {
 public:
   using reply_taker = std::function<void(const expected<understudy::reply>&)>;
+  using call_lane = understudy::detail::call_lane;
+  using http_caller = understudy::detail::http_caller;
 
   json_calls(std::shared_ptr<const node_body> of, io_loop& loop, const service_description& api)
       : node_{std::move(of)}, post_{loop.executor()}, open_letter_port_{api.open_letter_port} {}
@@ -71,23 +73,26 @@ public:
     const auto id = name.value_or(command_id{});
     const auto body = wire::address_request(entry.member, made.data);
     responder to{entry.reply, std::move(made.newest), is_query, is_retry};
-    send(is_query ? request_body{understudy::detail::query_for(body, how)}
-                  : command{.session = id.session,
-                            .number = id.number,
-                            .answered_below = id.answered_below,
-                            .body = body},
-         limit,
-         [to = std::move(to), how,
-          reply = std::move(reply)](const expected<understudy::reply>& got) {
-           // The session has stored the refusal, so it holds for all attempts with this number.
-           if (!got && got.error().code == errc::overloaded
-               && understudy::detail::reports_full_mailbox(got.error().detail))
-             return reply(error_answer(got.error()));
-           if (!got)
-             return reply(to.refusal(got.error()));
-           reply(
-               with_age(with_index(to.success(got->body), got->index), got->age, how.consistency));
-         });
+    send(
+        is_query ? request_body{understudy::detail::query_for(body, how)}
+                 : command{.session = id.session,
+                           .number = id.number,
+                           .answered_below = id.answered_below,
+                           .body = body},
+        limit,
+        [to = std::move(to), how,
+         reply = std::move(reply)](const expected<understudy::reply>& got) {
+          // The session has stored the refusal, so it holds for all attempts with this number.
+          if (!got && got.error().code == errc::overloaded
+              && understudy::detail::reports_full_mailbox(got.error().detail))
+            return reply(error_answer(got.error()));
+          if (!got)
+            return reply(to.refusal(got.error()));
+          reply(with_age(with_index(to.success(got->body), got->index), got->age, how.consistency));
+        },
+        caller_of(entry, asked),
+        // Only the requests of the holders of locks and jobs are closed to operators.
+        entry.for_operators ? call_lane::plain : call_lane::leases);
   }
 
   /// Sends a message or a query of a kind.
@@ -107,10 +112,13 @@ public:
     topic_stream::open(*node_, post_, entry, std::move(topics), asked, std::move(reply));
   }
 
-  void send(request_body what, interval limit, reply_taker then) {
-    const bool changes_data = !std::holds_alternative<query>(what);
-    node_->call(std::move(what), limit,
-                {changes_data, in_loop<understudy::reply>(std::move(then))});
+  void send(request_body what, interval limit, reply_taker then, http_caller from = {},
+            call_lane lane = {}) {
+    call_slot slot{!std::holds_alternative<query>(what),
+                   in_loop<understudy::reply>(std::move(then))};
+    slot.use_lane(lane);
+    slot.come_from(std::move(from));
+    node_->call(std::move(what), limit, std::move(slot));
   }
 
   void open_session(interval limit,
@@ -158,6 +166,12 @@ private:
   static constexpr std::chrono::hours wait_max{1};
   static constexpr std::size_t key_bytes_max = 256; ///< as in `mailboxes`
 
+  [[nodiscard]] static http_caller caller_of(const catalog_entry& entry,
+                                             const http_request& asked) {
+    return {std::uint32_t{entry.member} << 16 | static_cast<std::uint32_t>(entry.tag + 1),
+            asked.has_hung_up};
+  }
+
   /// With the parameter `delay`, it replies once the message is accepted.
   void tell(const catalog_entry& entry, std::string address, const http_request& asked,
             call_parameters& parameters, http_reply reply) {
@@ -184,7 +198,7 @@ private:
                        got->index));
     };
     port_of(entry).send({std::move(address), made.data, std::max(made.version, entry.since), delay,
-                         waits, limit, key.value_or(""), entry.types},
+                         waits, limit, key.value_or(""), entry.types, caller_of(entry, asked)},
                         in_loop<understudy::reply>(std::move(then)));
   }
 

@@ -114,6 +114,7 @@ start_member_actors(caf::actor_system& system, node_actors& all,
       std::move(what.machine),    options.on_applied, {}, options.watch_bytes, drafts, views,
       options.watch_reserve_bytes};
   state.check_before_snapshots(what.checks);
+  state.use_clock([&clock = system.clock()] { return clock.now(); });
   std::shared_ptr<sum_file> sums;
   if (!options.directory.empty()) {
     sums = std::make_shared<sum_file>(start.self.id, options.directory);

@@ -98,6 +98,9 @@ public:
       }
       const auto next = std::ranges::find_if(calls, [&](const open_call& one) {
         const auto* asked = std::get_if<query>(&one.what);
+        const auto answers = encode_query<structures::mailboxes>(mail::read_answers{});
+        if (asked && holds_answers && asked->body.text().front() == answers.text().front())
+          return false;
         return asked ? asked->at_least <= now.index && !is_stalled
                      : !delays(std::get<command>(one.what));
       });
@@ -171,7 +174,8 @@ public:
   bool is_clogged = false;      ///< abandoned handlers hold all threads of the pool
   bool lacks_take_full = false; ///< the node runs release 0.6.0
   errc gate_error = errc::rejected;
-  bool is_stalled = false; ///< no query gets a reply
+  bool is_stalled = false;    ///< no query gets a reply
+  bool holds_answers = false; ///< only the queries of the sender get no reply
   int pool_places = 0;
   int oversized = 0; ///< commands
   std::optional<unfitness> unfit;

@@ -8,9 +8,13 @@
 /// have ended. The shortest round is the *base*: the round trip and one sync, which less work would
 /// not shorten. The window aims at rounds of the base plus a `backlog`. It limits both the number
 /// of items and their bytes, because either can be the cost.
+///
+/// An uneven disk makes rounds long by chance, and a smaller window would not shorten those. So the
+/// backlog grows with the spread of the rounds, and a cut that shortens nothing is undone.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/round_spread.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -39,7 +43,8 @@ public:
 
   flow_window() = default;
   /// The limit never falls below `least`.
-  explicit flow_window(load least) : least_{least} {}
+  explicit flow_window(load least, load first = first_limit)
+      : least_{least}, first_{first}, known_{.limit = first} {}
 
   /// Returns true if one more item of any size may begin. An empty window always has space.
   [[nodiscard]] bool has_space() const {
@@ -93,6 +98,7 @@ public:
     const bool is_idle = !round_ && used_.items == 0;
     if (is_idle && now > known_.measured_at + 4 * backlog) // an old delay may be over
       known_.recent = known_.before_recent = {};
+    const auto allowed = std::clamp(known_.spread.value(), backlog, backlogs_max * backlog);
     if (!round_ || (round_->open > 0 && !is_overdue(*round_, backlog, now)))
       return;
     const auto ended = *round_;
@@ -106,11 +112,16 @@ public:
     // A lone item has no backlog. The first round of several items may be mostly backlog.
     const auto base = ended.size.items == 1 ? std::min(took, known_.base ? known_.last : took)
                                             : std::min(took, known_.base.value_or(backlog));
+    if (ended.open == 0)
+      known_.spread.add(ended.size.items, ended.size.bytes, took);
     known_.base = base;
-    if (took > base + backlog)
-      shrink(ended.size, took, base + backlog);
+    if (took > base + allowed && ended.open == 0 && has_cut_in_vain(ended.size, took)
+        && known_.spread.shortest() <= base + backlog) // a lasting delay becomes the base instead
+      undo_cuts(took);
+    else if (took > base + allowed)
+      shrink(ended.size, took, base + allowed);
     else
-      grow(ended.size, took, base, base + backlog);
+      grow(ended.size, took, base, base + allowed);
     known_.before_recent = std::exchange(known_.recent, took);
     known_.last = took;
     known_.measured_at = now;
@@ -120,19 +131,27 @@ public:
   /// Forgets all measurements, because the items go to another receiver.
   void restart() {
     round_.reset();
-    known_ = {};
+    known_ = {.limit = first_};
   }
 
 private:
   static constexpr double growth_max = 4;
   /// Number of late rounds in a row after which the delay counts as the new base.
   static constexpr int late_max = 4;
+  /// Limit of the spread's effect, because commands of uneven cost look like an uneven disk.
+  static constexpr int backlogs_max = 8;
 
   struct round {
     instant began;
     load size;
     std::size_t open;
     bool has_served;
+  };
+
+  struct cut {
+    load limit_before = {};
+    load size = {};
+    interval took{0};
   };
 
   struct measurements {
@@ -143,13 +162,15 @@ private:
     interval before_recent{0};
     instant measured_at = {};
     load last_size = {};
-    int late = 0; ///< rounds in a row
+    round_spread spread = {};
+    int late = 0;       ///< rounds in a row
+    cut first_cut = {}; ///< of these rounds
   };
 
-  /// A few items that are stuck show no speed.
+  /// A few items that are stuck show no speed, and neither does a round that chance can explain.
   [[nodiscard]] bool is_overdue(const round& one, interval backlog, instant now) const {
     return one.has_served && one.open > 1 + one.size.items / 4
-           && now - one.began > known_.base.value_or(backlog) + 2 * backlog;
+           && now - one.began > known_.base.value_or(backlog) + backlogs_max * backlog;
   }
 
   [[nodiscard]] static double ratio(interval a, interval b) {
@@ -160,16 +181,31 @@ private:
     return static_cast<std::size_t>(static_cast<double>(amount) * by);
   }
 
+  /// Returns true if the cuts so far have removed a third of the load, and hardly any time.
+  [[nodiscard]] bool has_cut_in_vain(load size, interval took) const {
+    const auto& first = known_.first_cut;
+    return known_.late > 0 && took >= first.took * 7 / 8 && took <= 2 * first.took
+           && size.items <= first.size.items * 2 / 3 && size.bytes <= first.size.bytes * 2 / 3;
+  }
+
+  void undo_cuts(interval took) {
+    known_.spread.raise_to(2 * (std::min(took, known_.first_cut.took) - *known_.base));
+    known_.limit = known_.first_cut.limit_before;
+    known_.late = 0;
+  }
+
   /// One late round with space left may be a pause of the receiver, so it leaves the first limit.
   /// Further cuts are deep enough to end any delay that the backlog causes.
   void shrink(load size, interval took, interval aim) {
-    if (++known_.late == late_max) {
+    if (++known_.late == 1)
+      known_.first_cut = {known_.limit, size, took};
+    if (known_.late == late_max) {
       known_.base = std::min(took, known_.last);
       known_.late = 0;
       return;
     }
     const bool was_full = size.items >= limit().items || size.bytes >= limit().bytes;
-    const auto least = (known_.late == 1 || size.items == 1) && !was_full ? first_limit : least_;
+    const auto least = (known_.late == 1 || size.items == 1) && !was_full ? first_ : least_;
     const auto by = ratio(aim, took) * (known_.late == 1 ? 1 : 0.75);
     auto& [items, bytes] = known_.limit;
     items = std::min(items, std::max(least.items, scaled(size.items, by)));
@@ -197,6 +233,7 @@ private:
   }
 
   load least_{1, 1};
+  load first_ = first_limit;
   load used_;
   measurements known_;
   std::optional<round> round_;

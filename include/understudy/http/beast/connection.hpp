@@ -23,6 +23,7 @@
 #include <boost/beast/core/flat_buffer.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -207,6 +208,7 @@ private:
   void ask() {
     phase_ = phase::answering;
     deadline_ = clock::time_point::max(); // the API has its own limits
+    request().has_hung_up = has_hung_up_;
     const auto reply = [self = shared_from_this()](http_answer answer) {
       if (self->phase_ == phase::answering)
         self->respond(detail::valid_answer(std::move(answer)));
@@ -216,8 +218,10 @@ private:
     } catch (const std::exception& e) {
       reply(error_answer("internal", e.what()));
     }
-    if (phase_ != phase::answering || !request().on_hang_up)
+    if (phase_ != phase::answering)
       return;
+    if (!request().on_hang_up) // most responses come long before the first look
+      return set_deadline(clock::now() + grace);
     stream_.detect_silence();
     stream_.socket().async_wait(tcp::socket::wait_read, then(&http_connection::check_caller));
   }
@@ -225,12 +229,13 @@ private:
   /// Reports a caller that has hung up. Unread input keeps the socket readable, so the timer
   /// continues the watch.
   void check_caller(error_code, std::size_t) {
-    if (phase_ != phase::answering || !request().on_hang_up)
+    if (phase_ != phase::answering)
       return;
-    if (stream_.has_peer_ended())
+    if (!stream_.has_peer_ended())
+      return set_deadline(clock::now() + grace);
+    *has_hung_up_ = !input_ended_; // otherwise the server has shut the input down
+    if (request().on_hang_up)
       std::exchange(request().on_hang_up, nullptr)();
-    else
-      set_deadline(clock::now() + grace);
   }
 
   // -- responses ----------------------------------------------------------------------------------
@@ -460,6 +465,7 @@ private:
   std::optional<request_reader> reader_;
   std::size_t discarded_ = 0; ///< bytes after the last response
   bool input_ended_ = false;  ///< the server has stopped waiting for input
+  const std::shared_ptr<std::atomic<bool>> has_hung_up_ = std::make_shared<std::atomic<bool>>();
 
   std::string output_;
   std::size_t sent_ = 0; ///< bytes of `output_`

@@ -14,6 +14,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/following/log_follower.hpp>
 #include <understudy/named/calls/channel.hpp>
+#include <understudy/named/calls/name_windows.hpp>
 #include <understudy/named/calls/sender_check.hpp>
 #include <understudy/structures/contender.hpp>
 
@@ -59,10 +60,17 @@ public:
     return open_.empty() || open_.begin()->first > last;
   }
 
+  /// Returns the number of requests that busy actors have refused since the last call.
+  [[nodiscard]] std::size_t take_refusals() { return std::exchange(refusals_, 0); }
+
+  /// Ends the waits for busy actors, because this process is about to end.
+  void flush() { windows_.flush(); }
+
   /// An empty `key` stands for a message without an idempotency key. With `types`, the message
   /// is sent only if they fit the recorded layout of its kind.
   void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {},
-           const understudy::detail::kind_outline* types = nullptr) {
+           const understudy::detail::kind_outline* types = nullptr,
+           understudy::detail::http_caller http = {}) {
     if (auto bad
         = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
       return then(fail(errc::rejected, std::move(*bad)));
@@ -73,23 +81,29 @@ public:
     ++newest_.value;
     bytes_ += what.size() + key.size();
     deadlines_.emplace_hint(deadlines_.end(), deadline, newest_);
-    unsent_.insert(unsent_.end(), newest_);
+    arrived_.emplace_back(newest_, std::move(http));
     open_.emplace_hint(
         open_.end(), newest_,
         request{std::move(what), wants_answer, deadline, std::move(then), std::move(key), types});
   }
 
   [[nodiscard]] instant step(instant now) {
+    now_ = now;
+    admit();
     while (!deadlines_.empty() && deadlines_.begin()->first <= now)
       time_out(deadlines_.begin()->second);
+    auto next_turn = advance();
+    const auto open_before = open_.size();
     while (sending_.is_free(now) && has_fit_message(now)
            && !is_in_flight(open_.at(*unsent_.begin())))
       send_batch(now);
     if (reading_.is_free(now) && awaited_ > 0)
       reading_.poll<read_answers>(
           encode_query<mailboxes>(read_answers{id_, seen_}),
-          [this](const auto& got, log_index, instant) { return got && on_answers(*got); });
-    return std::min({deadlines_.empty() ? instant::max() : deadlines_.begin()->first,
+          [this](const auto& got, log_index, instant at) { return got && on_answers(*got, at); });
+    if (!arrived_.empty() || open_.size() < open_before) // a refusal of types has freed a window
+      next_turn = now;
+    return std::min({deadlines_.empty() ? instant::max() : deadlines_.begin()->first, next_turn,
                      sending_.wake_time(now), reading_.wake_time(now), check_.wake_time(now)});
   }
 
@@ -104,7 +118,9 @@ private:
     taker then;
     std::string key;
     const understudy::detail::kind_outline* types = nullptr;
-    bool is_awaited = false; ///< its `send` has ended
+    bool is_awaited = false;   ///< its `send` has ended
+    bool is_held = true;       ///< it waits for the window of its name
+    bool only_repeats = false; ///< it is refused, unless the mailbox knows its key
     std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
   };
 
@@ -118,6 +134,44 @@ private:
 
   [[nodiscard]] static bool is_final(errc code) {
     return understudy::detail::is_lasting_error(code) || code == errc::storage_full;
+  }
+
+  void admit() {
+    for (auto& [number, http] : std::exchange(arrived_, {})) {
+      if (!open_.contains(number)) // a callback has added it, and it has expired in that step
+        continue;
+      auto& one = open_.at(number);
+      const bool is_request = one.wants_answer && one.what.delay == interval{0};
+      one.is_held
+          = !windows_.add(one.what.to, number, {is_request, now_, one.deadline, std::move(http)});
+      if (!one.is_held)
+        unsent_.insert(unsent_.end(), number);
+    }
+    windows_.end_adding(now_);
+  }
+
+  /// Ends the waits that the windows allow. Returns the time at which to do that again.
+  instant advance() {
+    std::vector<ticket> refused;
+    const auto again = windows_.advance(now_, [&](ticket number, bool goes) {
+      auto& one = open_.at(number);
+      one.is_held = false;
+      one.only_repeats = !goes && !one.key.empty();
+      if (goes || one.only_repeats)
+        unsent_.insert(number);
+      else
+        refused.push_back(number);
+    });
+    for (const auto number : refused)
+      refuse_for_load(number);
+    return again;
+  }
+
+  void refuse_for_load(ticket number) {
+    ++refusals_;
+    end(number,
+        fail(errc::overloaded,
+             open_.at(number).what.to + " cannot handle its earlier messages before the deadline"));
   }
 
   [[nodiscard]] bool is_in_flight(const request& one) const {
@@ -148,6 +202,8 @@ private:
       if (!fits || !*fits || !space.admits(one.what.size()) || is_in_flight(one))
         break;
       batch.items.push_back({one.what, *i, one.wants_answer});
+      if (one.only_repeats) // `accept_keyed` looks the key up before it refuses this delay
+        batch.items.back().what.delay = interval{-1};
       batch.keep = std::clamp<interval>(one.deadline - now, batch.keep, duration_max);
       if (!one.key.empty()) {
         keys.resize(batch.items.size());
@@ -176,7 +232,11 @@ private:
     for (auto one : got.refused) {
       if (one.body.text().starts_with(reused_key)) // no text here begins with a caller's data
         one.error = errc::sequence_reused;
-      end(one);
+      if (const auto own = open_.find(one.request);
+          own != open_.end() && own->second.only_repeats && one.error == errc::rejected)
+        refuse_for_load(one.request);
+      else
+        end(one);
     }
     settle(sent, bytes{});
   }
@@ -214,9 +274,10 @@ private:
     }
   }
 
-  bool on_answers(const read_answers::reply& got) {
+  bool on_answers(const read_answers::reply& got, instant now) {
     if (got.answers.empty())
       return false;
+    now_ = now;
     seen_ = got.seen;
     for (const auto& one : got.answers)
       end(one);
@@ -224,9 +285,12 @@ private:
   }
 
   void time_out(ticket number) {
-    const auto& to = open_.at(number).what.to;
+    const auto& one = open_.at(number);
+    if (one.is_held && one.key.empty() && one.wants_answer)
+      return refuse_for_load(number);
+    const auto& to = one.what.to;
     end(number,
-        unsent_.contains(number)
+        one.is_held || unsent_.contains(number)
             ? fail(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
             : fail(errc::outcome_unknown,
                    to + " has not answered in time, but the message may still run" + obstacle_));
@@ -252,6 +316,7 @@ private:
     bytes_ -= ended.mapped().what.size() + ended.mapped().key.size();
     awaited_ -= ended.mapped().is_awaited ? 1 : 0;
     unsent_.erase(number);
+    windows_.end(ended.mapped().what.to, number, ended.mapped().is_awaited, now_);
     deadlines_.erase({ended.mapped().deadline, number});
     ended.mapped().then(std::move(how));
   }
@@ -262,12 +327,16 @@ private:
   detail::sender_check check_;
   std::map<ticket, request> open_;
   std::set<std::pair<instant, ticket>> deadlines_;
+  std::vector<std::pair<ticket, understudy::detail::http_caller>> arrived_; ///< since the last step
+  detail::name_windows windows_;
   std::set<ticket> unsent_;
   std::list<flight> flights_;
   std::size_t awaited_ = 0;
   ticket newest_ = {};
   std::uint64_t seen_ = 0;
   std::uint64_t bytes_ = 0;
+  instant now_ = {};
+  std::size_t refusals_ = 0;
   std::string obstacle_; ///< for the text of a timeout
 };
 

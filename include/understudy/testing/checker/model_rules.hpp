@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <utility>
 
 namespace understudy::testing {
 
@@ -56,7 +57,7 @@ concept model_rules
         { known.spent(s) } -> std::same_as<bool>;
         // Returns true if `for_each_state` can list all states of the history.
         { known.can_begin_anywhere() } -> std::same_as<bool>;
-        known.for_each_state([](model_state) {});
+        known.for_each_state(std::declval<void (*)(model_state)>()); // a lambda crashes clang 23
         // Returns the size in bytes of the rules' data that grows during the search.
         { known.memory() } -> std::same_as<std::size_t>;
       };

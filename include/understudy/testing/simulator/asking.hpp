@@ -23,9 +23,13 @@ public:
 
   /// Sends a request to a node or a client. `deadline` is on the clock of `at`.
   ticket call(member_id at, request_body what, then next = {}, instant deadline = {}) {
-    const auto id = calls_.open(at, std::move(next));
-    static_cast<Run*>(this)->tell(
-        at, local_call{.id = id, .body = std::move(what), .deadline = deadline});
+    return call_with(at, {.body = std::move(what), .deadline = deadline}, std::move(next));
+  }
+
+  /// Sends a call with all its fields, except that it gets a ticket here.
+  ticket call_with(member_id at, local_call what, then next = {}) {
+    const auto id = what.id = calls_.open(at, std::move(next));
+    static_cast<Run*>(this)->tell(at, std::move(what));
     return id;
   }
 

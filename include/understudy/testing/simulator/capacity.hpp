@@ -36,9 +36,8 @@ namespace understudy::testing::detail {
   }
   if (const auto* piece = what.as<store_chunk>())
     return time_for(piece->chunk.data.size(), at.disk_bytes);
-  if (const auto* batch = what.as<apply_entries>())
-    return time_for(batch->entries.size(), at.applies);
-  return time_for(what.is<ask_replica>() ? 1 : 0, at.queries);
+  const auto* batch = what.as<apply_entries>();
+  return time_for(batch ? batch->entries.size() : 0, at.applies);
 }
 
 /// One direction of a connection, with the send queue of a real connection.

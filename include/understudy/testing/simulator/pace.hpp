@@ -26,6 +26,8 @@ struct pace_options {
     std::uint64_t disk_bytes = 0;
     std::uint64_t applies = 0; ///< entries
     std::uint64_t queries = 0;
+    interval sync_min{0}; ///< a sync of the log also takes a random time in this range
+    interval sync_max{0};
   };
 
   interval clock_offset = std::chrono::hours{1}; ///< the clock's value when the run starts

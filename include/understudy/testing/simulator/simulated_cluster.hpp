@@ -143,7 +143,8 @@ public:
   member_id add_client(const std::string& name) {
     const auto id = names_.add(name, random_);
     guarded([&] {
-      client_host host{client{options_.client, nodes(), random_source{random_.next()}}};
+      client_host host{detail::with_lobby<client>{
+          client{options_.client, nodes(), random_source{random_.next()}}}};
       base::add(id, name, std::move(host), draw_pace(options_, random_));
     });
     return id;
@@ -211,6 +212,12 @@ public:
   void tell(member_id to, sibling_message what) {
     guarded([&] { base::tell(party_of(to), std::move(what)); });
   }
+
+  /// As `async_calls::reserve`, at a node. Both functions take effect with its next step.
+  void reserve_space(member_id node, detail::space_wish wish) {
+    lobby_of(node).reserve(std::move(wish));
+  }
+  void release_space(member_id node, std::size_t count) { lobby_of(node).release(count); }
 
   /// Records a requested eviction. Called by `ordering`.
   void eviction_requested(member_id whom) { rules_.evictions().ordered(whom); }
@@ -394,11 +401,23 @@ private:
   /// that sent letters.
   void stepped(party& p, std::size_t component, std::span<const letter> sent) {
     auto* node = p.as<node_host>();
+    if (!node)
+      check_calls(p.id, p.as<client_host>()->get<client>());
+    else if (component == static_cast<std::size_t>(place_of::forwarder))
+      check_calls(p.id, node->get<forwarder>());
     if (!node || (component > static_cast<std::size_t>(place_of::replica) && sent.empty()))
       return;
     const bool look_inside
         = component == static_cast<std::size_t>(place_of::replica) && is_due(p.id, *node);
     rules_.check(observe(*node, p.id, p.name, look_inside, p.pace.local(base::now())), sent);
+  }
+
+  /// Checks all open calls (I28). With hundreds of them, it leaves out steps in proportion.
+  void check_calls(member_id of, const auto& owner) {
+    if (++call_steps_ % (1 + owner.open_calls() / 128 * 8) != 0)
+      return;
+    if (const auto* rule = owner.broken_rule())
+      throw invariant_violated{"I28", of, std::string{"an open call breaks the rule: "} + rule};
   }
 
   /// Records a leader's decision to evict. Its event comes only after the rules have seen the mark.
@@ -495,6 +514,19 @@ private:
     return *p;
   }
 
+  detail::with_lobby<with_part<forwarder>>& lobby_of(member_id node) {
+    return party_of(node).as<node_host>()->get<detail::with_lobby<with_part<forwarder>>>();
+  }
+
+  /// Returns the clock of a node's replica, which advances with each query.
+  [[nodiscard]] std::function<instant()> query_clock(member_id node) {
+    return [this, node, charged = std::uint64_t{0}]() mutable {
+      const auto count = part<replica>(node).counters().queries;
+      return base::spend_on_queries(party_of(node), static_cast<std::size_t>(place_of::replica),
+                                    count - std::exchange(charged, count));
+    };
+  }
+
   member_id start(const std::string& name, start_order how, const incarnation* before = nullptr) {
     const auto id = names_.add(name, random_);
     auto& own = lives_[id];
@@ -523,6 +555,7 @@ private:
     guarded([&] { // both calls draw, so separate statements fix their order on every compiler
       auto host = make_node(std::move(options), own, own.plan(std::move(how), before),
                             std::move(machine), random_);
+      host.get<replica>().use_clock(query_clock(id));
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
     });
     introduce(own);
@@ -551,6 +584,7 @@ private:
   name_book names_;
   std::map<member_id, incarnation> lives_;
   event_notes notes_;
+  std::uint64_t call_steps_ = 0;
   std::unordered_map<member_id, log_index> digested_; ///< index of each node's last comparison
 };
 

@@ -24,6 +24,7 @@
 #include <understudy/testing/simulator/observation.hpp>
 #include <understudy/testing/simulator/place_of.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
+#include <understudy/testing/simulator/with_lobby.hpp>
 
 #include <algorithm>
 #include <array>
@@ -38,9 +39,9 @@
 namespace understudy::testing {
 
 /// All components of a node, the raft core first.
-using node_host
-    = ensemble<raft_core, log_writer<disk_store>, replica, with_part<puller>, with_part<monitor>,
-               with_part<forwarder>, snapshot_writer, store_reader, added_parts>;
+using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part<puller>,
+                           with_part<monitor>, detail::with_lobby<with_part<forwarder>>,
+                           snapshot_writer, store_reader, added_parts>;
 
 /// Returns a node that has just started or restarted.
 [[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
@@ -93,15 +94,16 @@ using node_host
               own.disk->drafts()},
       {puller{id, options.puller, random.next() >> 1}, instance_at(part_place::puller)},
       {monitor{membership, random_source{random.next()}}, instance_at(part_place::monitor)},
-      {forwarder{id, options.forwarder, random_source{random.next()}, life},
-       instance_at(part_place::forwarder)},
+      detail::with_lobby<with_part<forwarder>>{
+          {forwarder{id, options.forwarder, random_source{random.next()}, life},
+           instance_at(part_place::forwarder)}},
       snapshot_writer{own.disk->stager(), own.disk->drafts(), options.core.snapshot_bytes_max},
       store_reader{},
       std::move(additions)};
 }
 
 /// A caller outside the cluster.
-using client_host = ensemble<client>;
+using client_host = ensemble<detail::with_lobby<client>>;
 
 /// Returns the sizes and limits of a node's internal tables, which messages do not reveal.
 [[nodiscard]] inline std::array<holding, 4> holdings_of(node_host& node) {

@@ -62,6 +62,8 @@ public:
     std::optional<instant> timer = {};
     bool batch_open = false;
     std::vector<instant> mailboxes = {}; ///< time until which each component is busy
+    instant sync_begins = {};            ///< the time until which a write joins the newest sync
+    instant replies_leave = {};          ///< the end of the queries that have run
     std::vector<std::function<void()>> backlog = {};
     std::unordered_map<member_id, detail::narrow_link> links = {};
   };
@@ -139,6 +141,14 @@ public:
     trace_.add({now(), step::fault, p.id, {}, {.name = "stalls"}, std::to_string(component)});
     auto& busy_until = p.mailboxes.at(component);
     busy_until = std::max(busy_until, now() + how_long);
+  }
+
+  /// Keeps a component busy with the queries that it has just run, and delays their replies.
+  /// Returns the time on the party's clock at which they end.
+  instant spend_on_queries(party& p, std::size_t component, std::uint64_t count) {
+    if (const auto work = detail::time_for(count, p.pace.per_second().queries); work > interval{0})
+      p.replies_leave = p.mailboxes[component] = std::max(p.mailboxes[component], now()) + work;
+    return p.pace.local(std::max(p.replies_leave, now()));
   }
 
   /// Applies `change` to the clock of a party, and sets its timer again.
@@ -340,9 +350,18 @@ private:
 
   /// Delays a notice for a busy component, in order. Returns true if it was delayed.
   bool postpone(party& p, std::size_t component, sibling_message& what) {
+    if (what.is<replica_answer>() && p.replies_leave > now()) {
+      timeline_.add(p.replies_leave, late_notice{&p, component, std::move(what)});
+      return true;
+    }
     auto& busy_until = p.mailboxes[component];
     const auto delay = p.pace.mailbox(component, random_);
-    const auto work = detail::work_of(what, p.pace.per_second());
+    const auto& rates = p.pace.per_second();
+    auto work = detail::work_of(what, rates);
+    if (what.is<store_write>() && rates.sync_max > interval{0} && p.sync_begins < now()) {
+      p.sync_begins = std::max(busy_until, now());
+      work += random_.between(rates.sync_min, rates.sync_max);
+    }
     if (busy_until < now() && delay + work == interval{0})
       return false;
     busy_until = std::max(busy_until, now() + delay) + work;

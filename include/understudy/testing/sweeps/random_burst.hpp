@@ -2,11 +2,12 @@
 #pragma once
 
 /// \file
-/// Offers a healthy cluster ten times its capacity, and checks the rules F1 to F4.
+/// Overloads a healthy cluster, and checks the rules F1 to F6.
 
-#include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/typed_cluster.hpp>
 #include <understudy/testing/simulator/workload.hpp>
+#include <understudy/testing/sweeps/burst_crowd.hpp>
+#include <understudy/testing/sweeps/burst_plan.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -19,45 +20,15 @@
 
 namespace understudy::testing::detail {
 
-/// A burst of writes at three durable voters and their listeners.
-struct burst_plan {
-  enum class limit : std::uint8_t { disk, link, machine };
-  enum class entrance : std::uint8_t { leader, followers, listeners, all_nodes, clients };
-
-  std::uint64_t seed = 1;
-  limit bottleneck = limit::disk;
-  entrance at = entrance::listeners;
-  std::size_t value_bytes = 20'000;
-  std::uint64_t capacity = 100;                    ///< writes a second that the bottleneck allows
-  interval delay = std::chrono::microseconds{200}; ///< of a link, in one direction
-  interval deadline = std::chrono::seconds{3};     ///< of each write
-  std::size_t listeners = 2;
-};
-
-[[nodiscard]] inline burst_plan draw_burst(std::uint64_t seed) {
-  using namespace std::chrono_literals;
-  auto random = random_stream{seed}.fork("burst");
-  burst_plan plan{.seed = seed};
-  plan.bottleneck = static_cast<burst_plan::limit>(random.below(3));
-  plan.at = static_cast<burst_plan::entrance>(random.below(5));
-  const bool by_size = plan.bottleneck != burst_plan::limit::machine;
-  plan.value_bytes = by_size ? random.between<std::size_t>(10'000, 50'000) : 10;
-  // The first windows of all senders must fit into the deadline, and they count commands.
-  plan.capacity = random.between<std::uint64_t>(200, 400) * (by_size ? 1 : 3);
-  plan.delay = random.chance(0.8) ? 200us : 5ms;
-  return plan;
-}
-
 /// The cluster of a plan, with its callers. A further listener has a bystander with small writes.
+/// The first overloaded node also renews a lease, and gets small writes on another route.
 class burst_run {
 public:
-  explicit burst_run(const burst_plan& plan)
-      : plan_{plan}, run_{options_for(plan), plan.seed},
-        large_{encode_command<tally>(tally::bump{1, std::string(plan.value_bytes, 'b')})} {
+  explicit burst_run(const burst_plan& plan) : plan_{plan}, run_{plan.options(), plan.seed} {
     run_.found("n0");
-    for (std::size_t i = 1; i < voters + plan.listeners + 1; ++i) {
+    for (std::size_t i = 1; i < burst_plan::voters + plan.listeners + 1; ++i) {
       run_.run_for(std::chrono::milliseconds{300});
-      bystander_ = run_.enter("n" + std::to_string(i));
+      bystander_.at = run_.enter("n" + std::to_string(i));
     }
     run_.run_for(std::chrono::seconds{1});
     choose_entrances();
@@ -68,65 +39,96 @@ public:
     });
   }
 
-  /// Plays a burst that outlasts the deadline of its writes. Throws `run_failed`.
+  /// Plays a burst that outlasts the deadline of its calls. Throws `run_failed`.
   void execute() {
     using namespace std::chrono_literals;
     const auto term = run_.look(run_.leader()).vote.term;
-    begin();
-    run_.run_for(1s);
-    longest_wait_ = {}; // the first round has to measure the capacity
-    const auto share = share_of_capacity(plan_.deadline + 1s);
-    end();
+    const auto share = play() / possible_rate();
+    const auto& seen = crowd_.seen();
     require("F1", copies_ == 0, std::to_string(copies_) + " commands are in the log twice");
-    require("F2", share >= 0.8, "the rate is " + std::to_string(share) + " of the capacity");
-    require("F3", failed_ == 0,
-            std::to_string(failed_) + " writes have failed, the last with " + last_failure_);
-    require("F3", run_.leader() && run_.look(run_.leader()).vote.term == term,
+    require("F6", seen.in_vain <= seen.served / 2,
+            std::to_string(seen.in_vain) + " calls have succeeded after their callers had left");
+    // Two runs with uneven syncs also differ by chance.
+    require("F2", share >= (is_uneven() ? 0.7 : 0.8),
+            "the rate is " + std::to_string(share) + " of the possible rate");
+    require("F3", seen.failed == 0,
+            std::to_string(seen.failed) + " calls have failed, the last with " + seen.last_failure);
+    require("F3", is_uneven() || (run_.leader() && run_.look(run_.leader()).vote.term == term),
             "the burst has caused an election");
     require("F3", run_.overflows() == 0, "a send queue has dropped messages");
-    require("F4", longest_wait_ <= 500ms + 4 * plan_.delay,
-            "a small write has waited for " + std::to_string(longest_wait_ / 1ms) + " ms");
+    const auto trips = 4 * plan_.delay + (is_uneven() ? 6 * sync_max : 0ms);
+    require_wait("F4", "a small write at another node", bystander_, 500ms + trips);
+    require_wait("F4", "a small write on another route", neighbor_, 750ms + trips);
+    require_wait("F5", "a renewal", holder_, 1500ms + trips);
   }
 
   void begin() {
+    crowd_.begin(entrances_);
     is_on_ = true;
-    offer();
-    write_small();
+    for (const auto id : is_uneven() ? run_.nodes() : std::vector<member_id>{})
+      run_.set_rates(id, {.sync_min = sync_min, .sync_max = sync_max});
+    write_small(bystander_);
   }
 
-  /// Lets time pass, and returns the rate of acknowledged writes as a share of the capacity.
+  /// Lets time pass, and returns the rate of successful calls as a share of the capacity.
   double share_of_capacity(interval time) {
-    const auto before = acknowledged_;
-    run_.run_for(time);
-    return static_cast<double>(acknowledged_ - before) / static_cast<double>(plan_.capacity)
-           / std::chrono::duration<double>{time}.count();
+    return rate_in(time) / static_cast<double>(plan_.capacity);
   }
 
-  /// Waits for the open writes.
+  /// Waits for the open calls.
   void end() {
     is_on_ = false;
+    crowd_.end();
     require("I8", run_.run_until([&] { return run_.open_calls() == 0; }, std::chrono::seconds{20}),
-            "writes stay open");
+            "calls stay open");
   }
 
   [[nodiscard]] typed_cluster<tally>& cluster() { return run_; }
-  /// Returns the number of writes with another error than `overloaded`.
-  [[nodiscard]] std::uint64_t failed() const { return failed_; }
+  /// Returns the number of calls with another error than `overloaded`.
+  [[nodiscard]] std::uint64_t failed() const { return crowd_.seen().failed; }
 
 private:
-  static constexpr std::size_t voters = 3;
-  static constexpr int overload = 10;
+  static constexpr interval sync_min = std::chrono::milliseconds{10};
+  static constexpr interval sync_max = std::chrono::milliseconds{310};
 
-  [[nodiscard]] static simulation_options options_for(const burst_plan& plan) {
-    simulation_options o{.rules = {.max_voters = voters}, .durable = 1};
-    o.links = {.delay_min = plan.delay, .delay_max = plan.delay, .in_order = true};
-    o.forwarder.wait_for_window = true;
-    const auto size = plan.capacity * plan.value_bytes;
-    auto& rates = o.pace.per_second;
-    rates.disk_bytes = plan.bottleneck == burst_plan::limit::disk ? size : 0;
-    rates.link_bytes = plan.bottleneck == burst_plan::limit::link ? size : 0;
-    rates.applies = plan.bottleneck == burst_plan::limit::machine ? plan.capacity : 0;
-    return o;
+  /// A caller with one small write at a time.
+  struct quiet_caller {
+    local_call like = {};
+    member_id at = {};
+    interval longest_wait{0};
+  };
+
+  [[nodiscard]] bool is_uneven() const { return plan_.bottleneck == burst_plan::limit::syncs; }
+
+  /// Returns the rate of successful calls.
+  double play() {
+    using namespace std::chrono_literals;
+    begin();
+    run_.run_for(is_uneven() ? 5s : 1s); // the first rounds have to measure the cluster
+    bystander_.longest_wait = {};
+    holder_.at = neighbor_.at = entrances_.front();
+    write_small(holder_);
+    if (plan_.at != burst_plan::entrance::clients)
+      write_small(neighbor_);
+    const auto rate = rate_in(is_uneven() ? 15s : plan_.deadline + 1s);
+    end();
+    return rate;
+  }
+
+  double rate_in(interval time) {
+    const auto done = [this] { return crowd_.seen().served + crowd_.seen().in_vain; };
+    const auto before = done();
+    run_.run_for(time);
+    return static_cast<double>(done() - before) / std::chrono::duration<double>{time}.count();
+  }
+
+  [[nodiscard]] double possible_rate() const {
+    auto unlimited = plan_;
+    unlimited.has_windows = false;
+    if (is_uneven())
+      return burst_run{unlimited}.play();
+    const auto places = plan_.callers == burst_plan::crowd::readers ? entrances_.size() : 1;
+    return static_cast<double>(plan_.capacity * places);
   }
 
   void choose_entrances() {
@@ -135,7 +137,7 @@ private:
       const auto role = id == run_.leader()                                        ? leader
                         : has_vote(*run_.part<raft_core>(id).newest().content, id) ? followers
                                                                                    : listeners;
-      if (id != bystander_ && (plan_.at == role || plan_.at >= all_nodes))
+      if (id != bystander_.at && (plan_.at == role || plan_.at >= all_nodes))
         entrances_.push_back(plan_.at == clients ? client_of(id) : id);
     }
   }
@@ -146,32 +148,15 @@ private:
     return id;
   }
 
-  void offer() {
+  void write_small(quiet_caller& who) {
     if (!is_on_)
       return;
-    const auto at = entrances_[offered_++ % entrances_.size()];
-    for (int i = 0; i < overload && run_.runs(at); ++i)
-      run_.call(
-          at, command{.body = large_}, [this](const expected<reply>& got) { count(got); },
-          run_.clock_of(at) + plan_.deadline);
-    run_.schedule(time_for(1, plan_.capacity), [this] { offer(); });
-  }
-
-  void write_small() {
-    if (!is_on_)
-      return;
-    run_.submit(bystander_, tally::bump{2}, [this, began = run_.now()](const expected<reply>& got) {
-      longest_wait_ = got ? std::max(longest_wait_, run_.now() - began) : plan_.deadline;
-      run_.schedule(std::chrono::milliseconds{100}, [this] { write_small(); });
+    auto call = who.like;
+    call.body = command{.body = encode_command<tally>(tally::bump{2})};
+    run_.call_with(who.at, call, [this, &who, began = run_.now()](const expected<reply>& got) {
+      who.longest_wait = std::max(who.longest_wait, got ? run_.now() - began : plan_.deadline);
+      run_.schedule(std::chrono::milliseconds{100}, [this, &who] { write_small(who); });
     });
-  }
-
-  void count(const expected<reply>& got) {
-    acknowledged_ += got ? 1 : 0;
-    if (got || got.error().code == errc::overloaded)
-      return;
-    ++failed_;
-    last_failure_ = std::string{to_string(got.error().code)} + ": " + got.error().detail;
   }
 
   void count_copies(const entry_run& entries) {
@@ -187,17 +172,21 @@ private:
       run_.fail_run(rule, "in a burst, " + otherwise);
   }
 
+  void require_wait(const std::string& rule, const std::string& what, const quiet_caller& who,
+                    interval limit) {
+    require(rule, who.longest_wait <= limit,
+            what + " has waited for "
+                + std::to_string(who.longest_wait / std::chrono::milliseconds{1}) + " ms");
+  }
+
   burst_plan plan_;
   typed_cluster<tally> run_;
-  bytes large_;
-  member_id bystander_;
+  burst_crowd crowd_{plan_, run_};
   std::vector<member_id> entrances_;
+  quiet_caller bystander_;
+  quiet_caller neighbor_{.like = {.http = {.route = 2}}};
+  quiet_caller holder_{.like = {.lane = understudy::detail::call_lane::leases}};
   bool is_on_ = false;
-  std::uint64_t offered_ = 0;
-  std::uint64_t acknowledged_ = 0;
-  std::uint64_t failed_ = 0;
-  std::string last_failure_;
-  interval longest_wait_{0}; ///< of the bystander
   std::set<std::pair<session_id, request_number>> logged_;
   log_index counted_; ///< the last entry in `logged_`
   std::uint64_t copies_ = 0;

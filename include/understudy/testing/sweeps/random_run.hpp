@@ -19,6 +19,7 @@
 #include <understudy/testing/sweeps/random_load.hpp>
 #include <understudy/testing/sweeps/random_locks.hpp>
 #include <understudy/testing/sweeps/random_recovery.hpp>
+#include <understudy/testing/sweeps/random_storm.hpp>
 #include <understudy/testing/sweeps/random_trials.hpp>
 #include <understudy/testing/sweeps/random_watchers.hpp>
 #include <understudy/testing/sweeps/random_zones.hpp>
@@ -81,6 +82,8 @@ public:
       copy_directories();
     if (plan_.seed % burst_every == 0 && plan_.options.parts.empty() && !plan_.guest)
       detail::burst_run{detail::draw_burst(plan_.seed)}.execute();
+    if (plan_.seed % burst_every == burst_every / 2 && plan_.options.parts.empty() && !plan_.guest)
+      detail::storm_run{plan_.seed}.execute();
     return summary();
   }
 
@@ -457,7 +460,7 @@ private:
 
   /// Maximum number of rounds of operator help before the run fails.
   static constexpr int rounds_max = 7;
-  /// Number of seeds for each further cluster with a burst, which takes as long as two runs.
+  /// Number of seeds for a further cluster with a burst, and for one with a burst and faults.
   static constexpr std::uint64_t burst_every = 128;
 
   run_plan plan_;

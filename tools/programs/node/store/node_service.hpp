@@ -131,11 +131,16 @@ private:
   template <class C>
   using for_machine = std::conditional_t<std::same_as<C, transact_and_push>, C, for_member<C>>;
 
-  /// True for the commands that keep a lock, a place in its line, a key or a job.
+  template <class C, class... All> static constexpr bool is_among = (std::same_as<C, All> || ...);
+
+  /// True for the commands that take, keep or end a lock, a place in its line, a key or a job.
   template <class C>
-  static constexpr bool renews
-      = std::same_as<C, key_value::lock> || std::same_as<C, key_value::attend>
-        || std::same_as<C, key_value::touch> || std::same_as<C, job_queue::extend>;
+  static constexpr bool goes_first
+      = is_among<C, key_value::lock, key_value::unlock, key_value::attend, key_value::leave_line,
+                 key_value::touch, job_queue::claim, job_queue::claim_many, job_queue::extend,
+                 job_queue::acknowledge, job_queue::acknowledge_many, job_queue::retry,
+                 job_queue::put_back, job_queue::fail, job_queue::withdraw,
+                 job_queue::withdraw_many>;
 
   /// Returns an upper bound for the size of the reply, or 0 if that is small.
   [[nodiscard]] static std::size_t reply_bytes_of(const store_command& what) {
@@ -150,37 +155,42 @@ private:
     return std::holds_alternative<job_queue::claim>(what) ? job_bytes_max + small_reply_bytes : 0;
   }
 
-  void submit_any(store_command what, const write_name& name, interval limit,
+  void submit_any(store_command what, const writer& from, interval limit,
                   taker<store_reply> then) override {
-    if (const auto bytes = reply_bytes_of(what); !name && bytes > small_reply_bytes)
-      submit_within_budget(std::move(what), bytes, limit, std::move(then));
+    if (const auto bytes = reply_bytes_of(what); !from.name && bytes > small_reply_bytes)
+      submit_within_budget(std::move(what), from, bytes, limit, std::move(then));
     else
-      submit_now(std::move(what), name, limit, {std::move(then)});
+      submit_now(std::move(what), from, limit, {std::move(then)});
   }
 
-  void submit_now(store_command&& what, const write_name& name, interval limit, widened then) {
+  /// Each type of command counts as a route.
+  void submit_now(store_command&& what, const writer& from, interval limit, widened then) {
+    using understudy::detail::call_lane;
+    const auto route = static_cast<std::uint32_t>(what.index() + 1);
     const auto send = [&]<class C>(C& command) {
+      const understudy::async_node<store_machine> calls{
+          {calls_,
+           goes_first<C> ? call_lane::leases : call_lane::plain,
+           {route, from.has_hung_up}}};
       if constexpr (!understudy::command_of<for_machine<C>, store_machine>)
         then.then(unsupported());
-      else if (const for_machine<C> asked{std::move(command)}; name)
-        calls_.submit_as(*name, asked, limit).then(std::move(then));
-      else if constexpr (renews<C>)
-        calls_.for_leases().submit_with_receipt(asked, limit).then(std::move(then));
+      else if (const for_machine<C> asked{std::move(command)}; from.name)
+        calls.submit_as(*from.name, asked, limit).then(std::move(then));
       else
-        calls_.submit_with_receipt(asked, limit).then(std::move(then));
+        calls.submit_with_receipt(asked, limit).then(std::move(then));
     };
     std::visit(send, what);
   }
 
-  void submit_within_budget(store_command what, std::size_t bytes, interval limit,
-                            taker<store_reply> then) {
+  void submit_within_budget(store_command what, const writer& from, std::size_t bytes,
+                            interval limit, taker<store_reply> then) {
     const auto lane = std::holds_alternative<job_queue::claim>(what)
                               || std::holds_alternative<job_queue::claim_many>(what)
                           ? reply_budget::lane::claims
                           : reply_budget::lane::transactions;
     within(budget_, lane, bytes, limit, std::move(then),
-           [this, what = std::move(what)](interval left, taker<store_reply> finish) mutable {
-             submit_now(std::move(what), {}, left, {std::move(finish)});
+           [this, what = std::move(what), from](interval left, taker<store_reply> finish) mutable {
+             submit_now(std::move(what), from, left, {std::move(finish)});
            });
   }
 

@@ -89,12 +89,21 @@ public:
   template <class T> using taker = std::function<void(answer_of<T>)>;
   /// Identifies a write, so that the cluster applies it once even if it is retried at other nodes.
   using write_name = std::optional<understudy::command_id>;
+  using hang_up_flag = understudy::detail::hang_up_flag;
+
+  /// The request behind a write.
+  struct writer {
+    write_name name = {};
+    hang_up_flag has_hung_up = nullptr;
+  };
 
   /// Submits a write, and calls `then(answer_of<C::reply>)`. Without a name, a retry by the caller
   /// would be a second write.
   template <class C, class Then>
-  void submit(C what, const write_name& name, interval limit, Then then) {
-    submit_any(std::move(what), name, limit, narrowed<typename C::reply>(std::move(then)));
+  void submit(C what, const write_name& name, interval limit, Then then,
+              hang_up_flag has_hung_up = {}) {
+    submit_any(std::move(what), {name, std::move(has_hung_up)}, limit,
+               narrowed<typename C::reply>(std::move(then)));
   }
 
   /// Sends a query, and calls `then(answer_of<Q::reply>)`.
@@ -114,7 +123,7 @@ public:
   virtual void after(interval delay, std::function<void()> task) = 0;
 
 private:
-  virtual void submit_any(store_command what, const write_name& name, interval limit,
+  virtual void submit_any(store_command what, const writer& from, interval limit,
                           taker<store_reply> then)
       = 0;
   virtual void query_any(const store_query& what, const understudy::read_options& how,

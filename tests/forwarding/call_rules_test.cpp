@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/forwarding/call_rules.hpp>
+
+#include <doctest/doctest.h>
+
+namespace call_rules_test {
+
+using namespace understudy;
+
+TEST_CASE("a command cannot be sent from its line, or return to it while in flight") {
+  call c{.body = command{}, .own = true};
+  detail::enter(c, call_phase::waiting);
+  CHECK_THROWS_AS(detail::enter(c, call_phase::sent), invariant_broken);
+  detail::enter(c, call_phase::held);
+  detail::enter(c, call_phase::sent);
+  CHECK_THROWS_AS(detail::enter(c, call_phase::waiting), invariant_broken);
+}
+
+TEST_CASE("I28: the rules name each call whose flags contradict its request or its phase") {
+  const command numbered{.session = {4}, .number = {1}};
+  CHECK_FALSE(detail::broken_rule({.body = numbered, .own = true, .doubtful = true}));
+  CHECK(detail::broken_rule({.body = command{}, .own = true}));
+  CHECK(detail::broken_rule({.origin = {1}, .body = numbered, .own = true}));
+  CHECK(detail::broken_rule({.body = numbered, .last_hop = true}));
+  CHECK(detail::broken_rule({.body = numbered, .phase = call_phase::waiting, .doubtful = true}));
+  CHECK(detail::broken_rule({.body = numbered, .phase = call_phase::parked}));
+  CHECK(detail::broken_rule({.body = query{}, .phase = call_phase::proposed}));
+  CHECK(detail::broken_rule({.body = query{}, .doubtful = true}));
+}
+
+} // namespace call_rules_test
