@@ -117,6 +117,5 @@ bool an_idle_cart_expires() {
   if (!bench.host({structures::kind<cart>()}))
     return false;
   const auto count = bench.request<cart>("42", cart::add{"tea"});
-  bench.advance(24h);
-  return count == 1 && bench.state<cart>("42").value().items.empty();
+  return count == 1 && bench.advance(24h) && bench.state<cart>("42").value().items.empty();
 }
