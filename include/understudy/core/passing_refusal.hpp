@@ -25,13 +25,12 @@ public:
   using refusal::refusal;
 };
 
-/// Returns true for the text of a `passing_refusal`, after any spaces. Stored refusals have these
-/// texts, so they never change.
+/// Returns true for the text of a `passing_refusal`, after any spaces.
 [[nodiscard]] inline bool reports_full_mailbox(std::string_view reason) {
   reason.remove_prefix(std::min(reason.find_first_not_of(' '), reason.size()));
-  return reason.starts_with("the mailboxes are full: ")
-         || (reason.starts_with("the mailbox of ")
-             && reason.find(" is full: mailbox_max is ") != std::string_view::npos);
+  return reason.starts_with(space_refusal::of_all)
+         || (reason.starts_with(space_refusal::of_mailbox)
+             && reason.find(space_refusal::is_full) != std::string_view::npos);
 }
 
 /// Takes an error by which the application refuses a command, so that it keeps its code.

@@ -37,4 +37,24 @@ public:
   throw refusal{reason};
 }
 
+// A stored refusal has only its text. So its writer and its readers share these parts, which never
+// change.
+
+namespace detail::version_refusal {
+inline constexpr auto of_command = "it needs a newer version of the state machine than ";
+inline constexpr auto of_request = "the request for ";
+inline constexpr auto receiver_uses = " of the state machine, but its receiver uses version ";
+inline constexpr auto of_message = "a message";
+inline constexpr auto needs = " needs version ";
+inline constexpr auto needs_raise = " of the kinds: update all hosts, and submit raise_version";
+inline constexpr auto of_raise = "a host knows only version ";
+inline constexpr auto kinds_use = " of the kinds, but version ";
+} // namespace detail::version_refusal
+
+namespace detail::space_refusal {
+inline constexpr auto of_all = "the mailboxes are full: ";
+inline constexpr auto of_mailbox = "the mailbox of ";
+inline constexpr auto is_full = " is full: mailbox_max is ";
+} // namespace detail::space_refusal
+
 } // namespace understudy

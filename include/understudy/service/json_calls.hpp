@@ -157,7 +157,8 @@ private:
       if (why.code == errc::version_not_in_use && !newest_field.empty())
         why.detail = "'" + newest_field + "' is an added field: " + why.detail;
       // A stored reply cannot change its text.
-      if (why.code == errc::version_not_in_use && why.detail.ends_with("submit raise_version"))
+      if (why.code == errc::version_not_in_use
+          && why.detail.ends_with(understudy::detail::version_refusal::needs_raise))
         why.detail += " with nodectl finish-update";
       return error_answer(why, is_retry);
     }

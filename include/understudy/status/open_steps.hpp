@@ -55,7 +55,7 @@ namespace understudy::detail {
   std::vector<std::string> all;
   for (const auto& m : in.members)
     if (m.protocol_version < protocol || m.machine_version < machine)
-      all.push_back("update " + name_among(in.members, m.id));
+      all.push_back(std::string{update_step} + name_among(in.members, m.id));
   if (protocol > in.protocol_version)
     all.push_back("use-protocol " + std::to_string(protocol));
   if (machine > in.machine_version)
@@ -86,7 +86,7 @@ inline void add_kinds_steps(const std::vector<resource_usage>& usage, std::vecto
     if (one.resource == "kinds_version")
       in_use = one.used;
     else if (one.resource == "kinds_version_of_newest_host")
-      to.emplace_back("update the older hosts of named actors");
+      to.push_back(std::string{update_step} + "the older hosts of named actors");
     else if (one.resource == "kinds_version_of_hosts" && one.used > in_use && !follows)
       to.push_back("raise-kinds " + std::to_string(one.used)
                    + (one.member.empty() ? "" : " --member ")

@@ -34,6 +34,11 @@
 
 namespace understudy {
 
+namespace detail {
+/// Begins each of the `update_steps` that is not a command of nodectl. It never changes.
+inline constexpr std::string_view update_step = "update ";
+} // namespace detail
+
 [[nodiscard]] constexpr std::string_view to_string(role r) {
   switch (r) {
   case role::joining:

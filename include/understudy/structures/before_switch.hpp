@@ -5,6 +5,7 @@
 /// Provides the rules that transactions, mailboxes and hosts share until a new version is in use.
 
 #include <understudy/core/machine_version.hpp>
+#include <understudy/core/refusal.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstdint>
@@ -37,18 +38,5 @@ template <wire::codable T>
     return false; // a caller can cause this in old builds too
   }
 }
-
-/// A refusal in the log has only its text, so a host recognizes these parts. They never change.
-namespace version_refusal {
-
-inline constexpr auto of_command = "it needs a newer version of the state machine than ";
-inline constexpr auto of_request = "the request for ";
-inline constexpr auto receiver_uses = " of the state machine, but its receiver uses version ";
-inline constexpr auto of_message = "a message";
-inline constexpr auto needs = " needs version ";
-inline constexpr auto of_raise = "a host knows only version ";
-inline constexpr auto kinds_use = " of the kinds, but version ";
-
-} // namespace version_refusal
 
 } // namespace understudy::detail

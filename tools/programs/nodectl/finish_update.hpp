@@ -4,6 +4,8 @@
 /// \file
 /// Takes the remaining steps of an update, for `nodectl finish-update`.
 
+#include <understudy/status/status.hpp>
+
 #include "data_client.hpp"
 #include "json_text.hpp"
 
@@ -27,7 +29,7 @@ public:
     require_sound_members();
     const auto steps = open_steps();
     for (const auto& step : steps)
-      if (step.starts_with("update "))
+      if (step.starts_with(understudy::detail::update_step))
         service_.refuse("nothing has changed; first " + step);
     if (!steps.empty())
       out_ << "These steps are final. After each, the older builds cannot run in this cluster:\n";

@@ -26,10 +26,10 @@ namespace understudy::structures::detail {
   if (auto bad = check_size(what, data.data.size(), limit_name, limit))
     return fail(errc::too_large, std::move(*bad));
   if (data.version > in.version && !in.is_new())
-    return fail(errc::version_not_in_use,
-                std::string{what} + understudy::detail::version_refusal::needs
-                    + std::to_string(data.version)
-                    + " of the kinds: update all hosts, and submit raise_version");
+    return fail(errc::version_not_in_use, std::string{what}
+                                              + understudy::detail::version_refusal::needs
+                                              + std::to_string(data.version)
+                                              + understudy::detail::version_refusal::needs_raise);
   return {};
 }
 
@@ -89,15 +89,16 @@ namespace understudy::structures::detail {
 /// block each other.
 inline expected<mail::message_number> accept_message(mail_store& in, mail::stored_message added,
                                                      const applied_at& at) {
+  using namespace understudy::detail::space_refusal;
   const auto& what = added.what;
   if (auto good = check_letter(in, what); !good)
     return tl::unexpected{std::move(good.error())};
   if (in.messages.mailbox_of(what.to).size >= in.limits.mailbox_max)
-    return fail(errc::overloaded, "the mailbox of " + what.to + " is full: mailbox_max is "
-                                      + std::to_string(in.limits.mailbox_max));
+    return fail(errc::overloaded,
+                of_mailbox + what.to + is_full + std::to_string(in.limits.mailbox_max));
   if (auto bad
       = check_growth("bytes", 0, in.total_bytes() + what.size(), "bytes_max", in.limits.bytes_max))
-    return fail(errc::overloaded, (in.format >= 3 ? "the mailboxes are full: " : "") + *bad);
+    return fail(errc::overloaded, (in.format >= 3 ? of_all : "") + *bad);
   return in.messages.add(std::move(added), at);
 }
 
