@@ -34,17 +34,26 @@ public:
     continue_at({});
   }
 
-  void begin_entry() { unordered_ = wire::detail::unordered_writes; }
+  void begin_entry() {
+    unordered_ = wire::detail::unordered_writes;
+    kept_ = wire::detail::kept_writes();
+  }
 
   /// Adds a result of the open entry. With an unordered container, the order of its bytes is free.
   void add(const bytes& result) {
+    const auto exact = term_of(digest_of(result.view()));
+    if (unordered_ == wire::detail::unordered_writes) {
+      last_.sum += exact;
+      return;
+    }
     std::uint64_t digest = 0;
-    if (unordered_ == wire::detail::unordered_writes)
-      digest = digest_of(result.view());
-    else
-      for (const auto one : result.view())
-        digest += random_source{std::to_integer<std::uint64_t>(one)}.next();
-    last_.sum += random_source{last_.index.value + digest}.next();
+    for (const auto one : result.view())
+      digest += random_source{std::to_integer<std::uint64_t>(one)}.next();
+    const auto orderless = term_of(digest);
+    const auto chosen = kept_ == wire::detail::kept_writes() ? exact : orderless;
+    last_.sum += chosen;
+    offsets_.exact += exact - chosen;
+    offsets_.orderless += orderless - chosen;
   }
 
   /// Leaves out the reasons for which carried commands were refused.
@@ -61,7 +70,9 @@ public:
     if (next_ == marks_.size() || marks_[next_].index != index)
       return std::nullopt;
     const auto own = std::exchange(last_, marks_[next_++]);
-    if (!std::exchange(has_base_, true) || own == last_)
+    const auto gap = last_.sum - own.sum;
+    const auto other = std::exchange(offsets_, {});
+    if (!std::exchange(has_base_, true) || gap == 0 || gap == other.exact || gap == other.orderless)
       return std::nullopt;
     return divergence{{}, marks_[next_ - 2].index.next(), index};
   }
@@ -74,6 +85,7 @@ public:
                                      - marks_.begin());
     has_base_ = next_ > 0 && marks_[next_ - 1].index == index;
     last_ = has_base_ ? marks_[next_ - 1] : digest_sum{index, 0};
+    offsets_ = {};
   }
 
   void mark_snapshot() {
@@ -88,6 +100,17 @@ public:
   }
 
 private:
+  /// The previous run may have chosen other digests for the same results, because its build encodes
+  /// other containers. Each offset leads from `last_` to the sum of such a run.
+  struct sum_offsets {
+    std::uint64_t exact = 0;     ///< it has encoded no unordered container
+    std::uint64_t orderless = 0; ///< it has counted the discarded bytes too, as release 0.8.0 does
+  };
+
+  [[nodiscard]] std::uint64_t term_of(std::uint64_t digest) const {
+    return random_source{last_.index.value + digest}.next();
+  }
+
   bool add_last(std::vector<digest_sum>& to) const {
     if (last_.index <= to.back().index)
       return false;
@@ -101,7 +124,9 @@ private:
   std::size_t next_ = 0;          ///< the position of the first mark after `last_`
   bool has_base_ = true;          ///< `last_` continues the sum of the mark before `next_`
   digest_sum last_;
+  sum_offsets offsets_;
   std::uint64_t unordered_ = 0;
+  std::uint64_t kept_ = 0;
 };
 
 } // namespace understudy::detail

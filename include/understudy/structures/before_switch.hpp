@@ -25,6 +25,7 @@ inline thread_local std::uint32_t fields_of_transaction = any_fields;
 /// sum. Each result and each refusal could diverge, so an exception stops the state machine.
 template <wire::codable T>
 [[nodiscard]] bool reset_request(std::uint32_t used, const T& request, T& older) {
+  const wire::detail::trial_encoding trial;
   try {
     if (wire::oldest_version_for(request) <= used)
       return false;

@@ -34,6 +34,25 @@ namespace detail {
 
 /// Counts the containers that this thread has written in an order which a snapshot can change.
 inline thread_local std::uint64_t unordered_writes = 0;
+/// The part of `unordered_writes` whose bytes were discarded.
+inline thread_local std::uint64_t discarded_writes = 0;
+
+[[nodiscard]] inline std::uint64_t kept_writes() {
+  return unordered_writes - discarded_writes;
+}
+
+/// Counts all `unordered_writes` during its life as discarded. Only a build with added fields makes
+/// such trials, so they must not affect replica/reply_sums.hpp.
+class trial_encoding {
+public:
+  trial_encoding() = default;
+  trial_encoding(const trial_encoding&) = delete;
+  trial_encoding& operator=(const trial_encoding&) = delete;
+  ~trial_encoding() { discarded_writes = unordered_writes - kept_; }
+
+private:
+  std::uint64_t kept_ = kept_writes();
+};
 
 /// Writes one element of a container, whose parts are `parts`.
 template <class... Parts> void save_element(output_archive& archive, const Parts&... parts) {

@@ -103,6 +103,7 @@ UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> da
 }
 
 UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy) {
+  const trial_encoding trial;
   std::uint32_t needed = 1;
   for (const auto& [version, fields] : layers_of({}, value)) {
     output_archive older;

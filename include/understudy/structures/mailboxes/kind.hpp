@@ -123,12 +123,12 @@ template <actor_kind K, class M>
                                      any_interval delay = {}) {
   // `apply` can store these bytes, so they are the same in all releases.
   constexpr auto order = wire::item_order::of_container;
-  auto made = detail::encode_letter<K>(name, what, delay.nearest(), order);
   if constexpr (std::default_initializable<M> && wire::codable<M>)
-    if (const auto used = understudy::detail::fields_of_transaction; made.body.version > used)
+    if (const auto used = understudy::detail::fields_of_transaction;
+        used != understudy::detail::any_fields)
       if (M older{}; understudy::detail::reset_request(used, what, older))
         return detail::encode_letter<K>(name, older, delay.nearest(), order);
-  return made;
+  return detail::encode_letter<K>(name, what, delay.nearest(), order);
 }
 
 } // namespace understudy::structures
