@@ -45,7 +45,8 @@ exit_code run(const options& told) {
   if (told.uses_http)
     return key_commands{told, nodes, std::cin, std::cout, std::cerr, is_terminal}.run();
   if (is_data_command(told.command))
-    return data_commands{told, nodes, std::cin, std::cout, std::cerr}.run();
+    return data_commands{told, nodes, std::cin, std::cout, std::cerr, ::isatty(STDIN_FILENO) == 1}
+        .run();
   return commands{told,
                   nodes,
                   std::cout,

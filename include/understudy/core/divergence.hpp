@@ -37,9 +37,12 @@ struct divergence {
 
 namespace detail {
 
+/// Begins the text of `changed_replay`. nodectl looks for it in remarks, so it never changes.
+inline constexpr auto changed_replay_start = "this build has replayed the entries ";
+
 /// Describes a node's divergence from its previous run.
 [[nodiscard]] inline std::string changed_replay(const divergence& found) {
-  return "this build has replayed the entries " + std::to_string(found.first.value) + " to "
+  return changed_replay_start + std::to_string(found.first.value) + " to "
          + std::to_string(found.last.value)
          + " with other replies than their callers got. Start the previous build before the next "
            "snapshot, and change a rule of apply only with a new version";

@@ -88,6 +88,7 @@ struct restore_snapshot {
 /// Requests a snapshot of the state after all entries that the replica has received so far.
 struct take_snapshot {
   placed_configuration members = {}; ///< in force after those entries
+  bool can_wait = false;             ///< the replica may reply with `not_written::waits_for`
 };
 
 /// Everything up to here is applied.
@@ -134,6 +135,7 @@ struct write_down {
 /// Serializing a frozen state threw an exception.
 struct not_written {
   std::string why = {};
+  log_index waits_for = {}; ///< if set, nothing has failed: the snapshot should wait for this entry
 };
 
 /// Stores a snapshot of this node's own log for the log writer, which keeps running meanwhile.

@@ -6,6 +6,9 @@
 ///
 /// If the state machine throws, the log stays, and the node tries again. Meanwhile it takes the
 /// snapshots of other voters (snapshot_loan.hpp). If they have none either, the log becomes full.
+///
+/// The replica puts a snapshot off while it could make a changed reply final. The snapshot then
+/// waits until an operator requests it, or the log or the disk is full.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
@@ -47,6 +50,7 @@ public:
       installs_ = state.counts.installs;
       appended_at_last_ = state.log.appended_bytes() - state.log.held_bytes();
       pause_ = {};
+      waits_for_ = {};
     }
     if (made_ && is_overtaken(state))
       end(state, out);
@@ -80,6 +84,10 @@ public:
   UNDERSTUDY_RARE void on(const not_written& failed, core_state& state, instant now, outbox& out) {
     if (!asked_ || made_)
       return;
+    if (failed.waits_for != log_index{}) {
+      waits_for_ = failed.waits_for;
+      return end(state, out);
+    }
     state.why_no_snapshot = "the state machine cannot write a snapshot: " + failed.why;
     if (state.counts.snapshot_failures++ == 0)
       warn(errc::rejected, state.why_no_snapshot + "; the node keeps its log, and tries again",
@@ -108,6 +116,7 @@ public:
       state.replace_image(std::exchange(made_, nullptr));
       state.durable.snapshot_taken(state.image);
       appended_at_last_ = asked_->appended_bytes;
+      waits_for_ = {};
       if (asked_->is_own || state.why_no_snapshot.empty())
         forget_failures(state);
       ++state.counts.snapshots;
@@ -139,6 +148,8 @@ private:
       return;
     if (state.borrowed)
       return take_borrowed(state, out);
+    if (state.applied < waits_for_ && can_wait(state))
+      return;
     if (!orders_.wait() && now < retry_at_)
       return out.wake(retry_at_);
     if (state.applied <= state.covered() && orders_.wait()
@@ -158,9 +169,19 @@ private:
     const auto at = state.handed();
     asked_ = request{state.log.configuration_at(at),
                      state.log.appended_bytes() - state.log.bytes_above(at), true};
+    out.tell(take_snapshot{asked_->members, can_wait(state)});
     orders_.asked();
     state.is_cold = state.is_cold || state.turn == turn_step::writing;
-    out.tell(take_snapshot{asked_->members});
+  }
+
+  [[nodiscard]] bool can_wait(const core_state& state) const {
+    return !orders_.wait() && state.why_no_snapshot.empty() && !state.durable.is_full()
+           && !is_at_limit(state);
+  }
+
+  [[nodiscard]] bool is_at_limit(const core_state& state) const {
+    return grown(state) >= std::max<std::uint64_t>(state.options.log_bytes_max,
+                                                   state.image ? 2 * state.image->size() : 0);
   }
 
   /// Continues with another node's snapshot as with an own one, once its entries are applied.
@@ -215,9 +236,7 @@ private:
   }
 
   UNDERSTUDY_RARE void limit_log(core_state& state, outbox& out) const {
-    const auto limit = std::max<std::uint64_t>(state.options.log_bytes_max,
-                                               state.image ? 2 * state.image->size() : 0);
-    const bool was_full = std::exchange(state.log_is_full, grown(state) >= limit);
+    const bool was_full = std::exchange(state.log_is_full, is_at_limit(state));
     if (state.log_is_full && !was_full)
       warn(errc::storage_full, state.why_log_is_full(), state, out);
   }
@@ -289,6 +308,7 @@ private:
   std::uint64_t installs_ = 0;
   interval pause_{0}; ///< backoff after consecutive snapshots that have failed
   instant retry_at_ = {};
+  log_index waits_for_ = {}; ///< see `not_written`
 };
 
 } // namespace understudy

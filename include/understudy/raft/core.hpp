@@ -228,7 +228,8 @@ public:
 
   void on(not_written& m, instant now, outbox& out) {
     compaction_.on(m, state_, now, out);
-    loan_.retry(state_, intake_, out);
+    if (m.waits_for == log_index{})
+      loan_.retry(state_, intake_, out);
   }
 
   void on(entries_stored& m, instant, outbox&) {

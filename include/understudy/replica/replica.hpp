@@ -133,6 +133,9 @@ public:
   void on(take_snapshot& m, instant, outbox& out) {
     if (failed_)
       return;
+    if (const auto until = sums_ && m.can_wait ? sums_->doubted_until() : log_index{};
+        until.value > 0)
+      return out.tell(not_written{.waits_for = until});
     auto good = checks_ ? checks_->run(*machine_) : expected<void>{};
     if (good && m.members.content)
       good = detail::check_members(machine_->kind(), *m.members.content);
@@ -141,8 +144,12 @@ public:
     const auto why = thrown_by([&] { take({at_, stamp_, std::move(m.members), true}, out); });
     if (why)
       out.tell(not_written{*why});
-    else if (sums_)
-      sums_->mark_snapshot();
+    else if (sums_ && sums_->mark_snapshot())
+      out.tell(node_event{.what = node_event::kind::snapshot_warning,
+                          .index = at_.index,
+                          .detail
+                          = "this snapshot makes the changed replies final, so the previous "
+                            "build can no longer repair this node"});
   }
 
   /// Undoes the changes of an entry that threw, by replaying the earlier entries without notifying

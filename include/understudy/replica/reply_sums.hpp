@@ -74,6 +74,7 @@ public:
     const auto other = std::exchange(offsets_, {});
     if (!std::exchange(has_base_, true) || gap == 0 || gap == other.exact || gap == other.orderless)
       return std::nullopt;
+    has_changed_ = true;
     return divergence{{}, marks_[next_ - 2].index.next(), index};
   }
 
@@ -86,11 +87,21 @@ public:
     has_base_ = next_ > 0 && marks_[next_ - 1].index == index;
     last_ = has_base_ ? marks_[next_ - 1] : digest_sum{index, 0};
     offsets_ = {};
+    has_changed_ = false;
   }
 
-  void mark_snapshot() {
+  /// Returns the entry before which a snapshot could make a changed reply final, or 0.
+  [[nodiscard]] log_index doubted_until() const {
+    if (has_changed_)
+      return log_index{UINT64_MAX};
+    return next_ < marks_.size() ? marks_.back().index : log_index{};
+  }
+
+  /// Returns true if the snapshot makes a changed reply final.
+  bool mark_snapshot() {
     if (add_last(marks_))
       next_ = marks_.size();
+    return std::exchange(has_changed_, false);
   }
 
   /// Gives `to` the marks for the next run.
@@ -123,6 +134,7 @@ private:
   std::vector<digest_sum> marks_; ///< ascending, and never empty
   std::size_t next_ = 0;          ///< the position of the first mark after `last_`
   bool has_base_ = true;          ///< `last_` continues the sum of the mark before `next_`
+  bool has_changed_ = false;      ///< a mark after the newest snapshot has another sum
   digest_sum last_;
   sum_offsets offsets_;
   std::uint64_t unordered_ = 0;

@@ -29,9 +29,9 @@ namespace nodectl {
 class data_commands {
 public:
   data_commands(const options& told, admin_client& nodes, std::istream& in, std::ostream& out,
-                std::ostream& err)
+                std::ostream& err, bool reads_terminal = false)
       : told_{told}, data_{told.data}, nodes_{nodes}, service_{told, nodes, err}, in_{in},
-        out_{out}, err_{err} {}
+        out_{out}, err_{err}, reads_terminal_{reads_terminal} {}
 
   [[nodiscard]] exit_code run() {
     const std::map<std::string_view, void (data_commands::*)()> all{
@@ -195,7 +195,11 @@ private:
     return body;
   }
 
-  void finish_update() { update_finisher{told_, service_, out_}.run(); }
+  void finish_update() {
+    const auto ask = [this](const std::string& what) { return !reads_terminal_ || agrees(what); };
+    update_finisher{told_, service_, out_, ask}.run();
+  }
+
   void history() { history_printer{told_, nodes_, out_, err_}.run(); }
 
   // -- named actors -------------------------------------------------------------------------------
@@ -409,11 +413,15 @@ private:
 
   // -- the terminal -------------------------------------------------------------------------------
 
-  void confirm(const std::string& things) {
-    err_ << "nodectl: this erases " << things << (data_.is_confirmed ? "\n" : ". Continue? [y/N] ")
+  [[nodiscard]] bool agrees(const std::string& what) {
+    err_ << "nodectl: " << printable(what) << (data_.is_confirmed ? "\n" : ". Continue? [y/N] ")
          << std::flush;
     std::string answer;
-    if (!data_.is_confirmed && (!std::getline(in_, answer) || (answer != "y" && answer != "yes")))
+    return data_.is_confirmed || (std::getline(in_, answer) && (answer == "y" || answer == "yes"));
+  }
+
+  void confirm(const std::string& things) {
+    if (!agrees("this erases " + things))
       service_.refuse("nothing was erased; answer y, or pass --yes");
   }
 
@@ -433,6 +441,7 @@ private:
   std::istream& in_;
   std::ostream& out_;
   std::ostream& err_;
+  bool reads_terminal_;
 };
 
 } // namespace nodectl

@@ -37,6 +37,7 @@ struct data_options {
   bool only_stuck = false;
   bool all = false;
   bool is_confirmed = false;
+  bool stops_at_report = false;
 };
 
 [[nodiscard]] inline bool is_data_command(std::string_view name) {
@@ -58,6 +59,15 @@ inline void add_history(CLI::App& app, data_options& o, key_options& common) {
       ->type_name("KIND/NAME");
   history->add_flag("--all", o.all, "also the routine commands of the hosts of named actors");
   history->add_flag("--json", common.as_json, "print a JSON object on each line");
+}
+
+inline void add_finish_update(CLI::App& app, data_options& o) {
+  auto* finish = app.add_subcommand("finish-update",
+                                    "take the remaining steps of an update; this cannot be undone");
+  finish->add_flag("--stop-at-report", o.stops_at_report,
+                   "take no step while a node reports a changed rule");
+  finish->add_flag("--yes", o.is_confirmed, "take the steps after such a report without a question")
+      ->excludes("--stop-at-report");
 }
 
 inline void add_topic_commands(CLI::App& app, data_options& o, key_options& common) {
@@ -103,8 +113,7 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
   auto* erase = app.add_subcommand("erase-actors", "delete actors with their timers and messages");
   auto* raise
       = app.add_subcommand("raise-kinds", "allow a version of the kinds that all hosts know");
-  app.add_subcommand("finish-update",
-                     "take the remaining steps of an update; this cannot be undone");
+  add_finish_update(app, o);
   const auto add_text
       = [](CLI::App* to, const char* name, std::optional<std::string>& value, const char* help) {
           return to->add_option_function<std::string>(

@@ -4,6 +4,7 @@
 /// \file
 /// Takes the remaining steps of an update, for `nodectl finish-update`.
 
+#include <understudy/core/divergence.hpp>
 #include <understudy/status/status.hpp>
 
 #include "data_client.hpp"
@@ -11,10 +12,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <ostream>
 #include <sstream>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace nodectl {
@@ -22,11 +25,17 @@ namespace nodectl {
 /// Each function throws `command_end` if it fails.
 class update_finisher {
 public:
-  update_finisher(const options& told, data_client& service, std::ostream& out)
-      : told_{told}, service_{service}, out_{out} {}
+  /// `agrees` asks the operator a question. Without it, the answer is yes.
+  update_finisher(const options& told, data_client& service, std::ostream& out,
+                  std::function<bool(const std::string&)> agrees = {})
+      : told_{told}, service_{service}, out_{out}, agrees_{std::move(agrees)} {}
 
   void run() {
-    require_sound_members();
+    const auto status = service_.fetch(plain_request("status"));
+    require_sound_members(status);
+    const auto changed = print_remarks(status);
+    if (!changed.empty() && told_.data.stops_at_report)
+      service_.refuse("nothing has changed, because " + changed + " reports a changed rule");
     const auto steps = open_steps();
     for (const auto& step : steps)
       if (step.starts_with(understudy::detail::update_step))
@@ -35,6 +44,9 @@ public:
       out_ << "These steps are final. After each, the older builds cannot run in this cluster:\n";
     for (const auto& step : steps)
       out_ << "  " << printable(step) << std::endl;
+    if (!changed.empty() && !steps.empty() && agrees_
+        && !agrees_(changed + " reports a changed rule, and these steps end the way back"))
+      service_.refuse("nothing has changed; answer y, or pass --yes");
     for (const auto& step : steps) {
       take(step);
       out_ << "done: " << printable(step) << std::endl;
@@ -47,15 +59,23 @@ public:
 
 private:
   /// A host whose types are refused counts in no step. It only keeps its node from being ready.
-  void require_sound_members() {
-    const auto status = service_.fetch(plain_request("status"));
+  void require_sound_members(const json_tree& status) {
     for (const auto& one : status["members"].items)
       if (const auto problem = one["report"]["problem"].text; !problem.empty())
         service_.refuse("nothing has changed, because " + one["name"].text
                         + " reports: " + problem);
+  }
+
+  /// Returns the name of a member that reports a changed rule, or an empty text.
+  [[nodiscard]] std::string print_remarks(const json_tree& status) {
+    std::string changed;
     for (const auto& one : status["members"].items)
-      for (const auto& remark : one["report"]["remarks"].items)
+      for (const auto& remark : one["report"]["remarks"].items) {
         out_ << printable(one["name"].text + " reports: " + remark.text) << std::endl;
+        if (remark.text.starts_with(understudy::detail::changed_replay_start))
+          changed = one["name"].text.empty() ? one["id"].text : one["name"].text;
+      }
+    return changed;
   }
 
   /// A node lists the steps in their safe order, as commands of nodectl.
@@ -87,6 +107,7 @@ private:
   const options& told_;
   data_client& service_;
   std::ostream& out_;
+  std::function<bool(const std::string&)> agrees_;
 };
 
 } // namespace nodectl
