@@ -34,6 +34,9 @@ public:
 
 private:
   bool take(sibling_message& notice) override {
+    // The board gets a new version before any reply that shows a later entry.
+    if (const auto now = part<replica>().version(); std::exchange(version_, now) != now)
+      shared().board.update([&](status_notes& notes) { notes.applied_version = now; });
     if (const auto* applied = notice.as<applied_through>())
       keeper_.batch_applied(applied->index);
     return false;
@@ -63,6 +66,7 @@ private:
 
   keeper_actor& keeper_;
   polling_rule polling_;
+  std::uint32_t version_ = 0;
   std::shared_ptr<detail::sum_file> sums_;
 };
 

@@ -76,6 +76,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
   [[nodiscard]] contact address() const;
   [[nodiscard]] node_status status() const;
   [[nodiscard]] cluster_id called_cluster() const; ///< empty, except for a client
+  /// Returns the version in use, or 0 if it is unknown. It is never behind a reply of the replica.
+  [[nodiscard]] std::uint32_t service_version() const;
   [[nodiscard]] expected<node_status>
   wait_until(const std::function<bool(const node_status&)>& condition, interval limit) const;
 

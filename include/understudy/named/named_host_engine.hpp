@@ -210,7 +210,7 @@ private:
   }
 
   [[nodiscard]] std::uint32_t cluster_version() const override {
-    return source.body->status().machine_version;
+    return source.body->service_version();
   }
 
   void record(const mail::timed_work& of, const attempt_record& what) override {
@@ -347,8 +347,6 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   if (!terms)
     return tl::unexpected{std::move(terms.error())};
   terms->origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
-  terms->awaits_switch = terms->common_from > 0 && from.body().lives
-                         && from.body().status().machine_version < terms->version;
   terms->threads = std::max<std::size_t>(terms->threads, std::thread::hardware_concurrency());
   const auto warn = host_log(options.log, from.body());
   terms->types = types_of(kinds, terms->version, from.body().accepts_types(), warn);

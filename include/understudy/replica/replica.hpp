@@ -252,6 +252,9 @@ public:
   /// Returns the newest state machine version that this build supports.
   [[nodiscard]] std::uint32_t knows() const { return knows_; }
 
+  /// Returns the state machine version that the cluster uses at the last applied entry.
+  [[nodiscard]] std::uint32_t version() const { return version_; }
+
   /// Returns the number of queries that wait for entries, at most `waiting_max`.
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
 

@@ -162,6 +162,10 @@ UNDERSTUDY_SEAM node_status node_body::status() const {
   return shared->board.read();
 }
 
+UNDERSTUDY_SEAM std::uint32_t node_body::service_version() const {
+  return shared->board.service_version();
+}
+
 UNDERSTUDY_SEAM cluster_id node_body::called_cluster() const {
   return shared->board.called_cluster();
 }

@@ -91,6 +91,7 @@ struct status_notes {
   std::map<const void*, std::vector<std::string>> host_remarks = {};
   bool host_has_one_version = false; ///< the version of the kinds is that of the service
   cluster_id called_cluster = {};    ///< of a client
+  std::uint32_t applied_version = 0; ///< of the state machine, at the last applied entry
 };
 
 namespace detail {
@@ -158,17 +159,24 @@ inline void add_voters(node_status& s, const status_notes& notes) {
     s.awaited_voters += " and of " + names_among(in.members, in.outgoing);
 }
 
+/// Returns the version in use of a service with one version, or else 0.
+[[nodiscard]] inline std::uint32_t service_version_in(const status_notes& notes) {
+  if (const auto& roster = notes.core.committed.content; notes.measures.replica.has_one_version)
+    return std::max(notes.applied_version, roster ? roster->machine_version : 0);
+  std::uint32_t version = 0;
+  for (const auto& one : notes.measures.usage)
+    if (notes.host_has_one_version && one.resource == "kinds_version")
+      version = static_cast<std::uint32_t>(one.used);
+  return version;
+}
+
 /// Adds the state of an update. The members must have been added.
 inline void add_update(node_status& s, const status_notes& notes) {
   const auto& roster = *notes.core.committed.content;
   const bool has_one_version = notes.measures.replica.has_one_version;
   s.update_steps = update_steps(roster);
   add_kinds_steps(notes.measures.usage, s.update_steps, has_one_version);
-  for (const auto& one : notes.measures.usage)
-    if (notes.host_has_one_version && one.resource == "kinds_version")
-      s.service_version = static_cast<std::uint32_t>(one.used);
-  if (has_one_version)
-    s.service_version = roster.machine_version;
+  s.service_version = has_one_version ? roster.machine_version : service_version_in(notes);
   for (const auto& one : notes.divergences)
     if (one.peer == s.id)
       s.remarks.push_back(changed_replay(one));
@@ -310,6 +318,11 @@ public:
   [[nodiscard]] cluster_id called_cluster() const {
     const std::lock_guard lock{mutex_};
     return notes_.called_cluster;
+  }
+
+  [[nodiscard]] std::uint32_t service_version() const {
+    const std::lock_guard lock{mutex_};
+    return detail::service_version_in(notes_);
   }
 
   [[nodiscard]] node_status read() const {

@@ -93,10 +93,12 @@ public:
     declaration_.step(now);
     results_.step(now);
     trials_.step(ends_.is_introduced() ? trials_max : 1, now);
-    scheduler_.step(now);
+    if (update_.is_current())
+      scheduler_.step(now);
     claims_.step(now);
     slots_.hand_over(now);
-    intake_.step(now);
+    if (update_.is_current()) // further work would need a further check
+      intake_.step(now);
     return std::min({lease_wake, update_wake, in_.remarks.step(now), life_.wake_time(),
                      slots_.wake_time(now), ends_.wake_time(now), results_.wake_time(now),
                      trials_.wake_time(now), scheduler_.wake_time(now), claims_.wake_time(now),

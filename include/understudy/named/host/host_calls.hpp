@@ -81,6 +81,8 @@ struct host_context {
   std::uint32_t format = 1;      ///< the version of `mailboxes`
   std::uint64_t other_hosts = 0; ///< that take slots. 0 if the node lacks `take_full`
   log_index known = {};          ///< of the newest work or verdict, which each later query must see
+  log_index taken = {};          ///< of the newest work
+  std::uint64_t placement = 0;   ///< changes when a host joins or leaves
   bool is_held = true;           ///< false while the lease has lapsed
   host_remarks remarks{driver};
   kind_census census = {};

@@ -83,7 +83,7 @@ public:
   virtual void warn(const std::string& text) = 0;
   /// Replaces the host's remarks in the status of its node.
   virtual void show(const std::vector<std::string>& /*remarks*/) {}
-  /// Returns the version of the state machine that the cluster uses, or 0 if it is unknown.
+  /// Returns the version of the service, at least as of the newest reply. 0: the host has to ask.
   [[nodiscard]] virtual std::uint32_t cluster_version() const { return 0; }
   virtual void record(const timed_work& of, const detail::attempt_record& what) = 0;
   /// Reports that the host gives up its names, and ends.
@@ -108,9 +108,8 @@ struct host_terms {
   std::size_t window_min = 16;        ///< see `host_claims::window`
   std::uint32_t version = 1;          ///< of the service, or the highest of its kinds
   std::vector<detail::kind_types> types = {};
-  bool has_one_version = false;  ///< `version` is that of the service
-  std::uint32_t common_from = 0; ///< as in `machine_kind`
-  bool awaits_switch = false;    ///< at its start, its node used an older version of the service
+  bool has_one_version = false;                            ///< `version` is that of the service
+  std::uint32_t common_from = 0;                           ///< as in `machine_kind`
   expected<void> (*check)(const bytes& command) = nullptr; ///< as in `machine_kind`
 };
 

@@ -93,7 +93,9 @@ private:
 
   bool on_newest(work_reply& got, instant now) {
     seen_ = got.seen;
-    in_.version = got.version;
+    in_.version = std::max(in_.version, got.version); // the reply to a raise can come first
+    in_.taken = newest_.index();
+    in_.placement = got.seen.placement;
     in_.format = got.format;
     in_.other_hosts = got.other_hosts;
     in_.known = std::max(in_.known, newest_.index());

@@ -4,13 +4,13 @@
 /// \file
 /// Takes a host through an update: the messages that wait for it, the reset fields, and the switch.
 
+#include <understudy/following/call_driver.hpp>
 #include <understudy/named/host/host_calls.hpp>
 #include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/wire/request.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -56,7 +56,9 @@ namespace understudy::structures::detail {
                                                                             : "";
 }
 
-/// In a service with one version, it raises the kinds once the cluster uses that of this build.
+/// In a service with one version, it raises the kinds to the version that the cluster uses. It
+/// checks that version for each reply with work, so a message after the switch meets the raised
+/// kinds.
 class host_update {
 public:
   explicit host_update(host_context& in) : in_{in} {}
@@ -74,36 +76,88 @@ public:
                     instant::max());
   }
 
+  /// Returns false while the work that the host has taken may need a newer version of the kinds.
+  [[nodiscard]] bool is_current() const { return !needs_check() && !needs_raise(); }
+
   /// Returns the time of the next step.
   [[nodiscard]] instant step(instant now) {
     if (std::exchange(version_, in_.version) != in_.version) {
       reset_.clear();
       in_.remarks.clear();
     }
-    if (!in_.terms.awaits_switch || in_.version >= in_.terms.version || in_.known.value == 0)
-      return instant::max();
-    if (now >= looks_at_)
-      look(now);
-    return looks_at_;
+    if (const auto shown = needs_check() ? in_.driver.cluster_version() : 0; shown > 0) {
+      used_ = std::min(shown, in_.terms.version);
+      checked_ = in_.taken;
+    }
+    if (!is_current() && !is_calling_ && pause_.is_over(now))
+      needs_check() ? check() : raise();
+    return pause_.wake_time(now);
   }
 
 private:
-  static constexpr interval look_pause = std::chrono::milliseconds{100};
-  static constexpr interval raise_pause = std::chrono::seconds{2};
+  /// Returns the newest version that the host need not ask for.
+  [[nodiscard]] std::uint32_t settled() const {
+    return std::max({used_, in_.version, in_.terms.common_from - 1});
+  }
 
-  /// `mailboxes` refuses the version while a client runs an older host.
-  void look(instant now) {
-    looks_at_ = now + look_pause;
-    if (in_.driver.cluster_version() < in_.terms.version || !calls_.is_free(now))
-      return;
-    looks_at_ = now + raise_pause;
-    calls_.submit(mail::raise_version{in_.terms.version}, raise_pause, [](const auto&, instant) {});
+  [[nodiscard]] bool needs_check() const {
+    return in_.terms.common_from > 0 && settled() < in_.terms.version && checked_ < in_.taken;
+  }
+
+  [[nodiscard]] bool needs_raise() const {
+    return used_ > in_.version && used_ >= in_.terms.common_from
+           && refused_ != std::pair{used_, in_.placement};
+  }
+
+  /// A client does not know the version in use. But a node refuses each query of a later version.
+  void check() {
+    const auto step = std::min<std::uint64_t>(stride_, in_.terms.version - settled());
+    const auto version = settled() + static_cast<std::uint32_t>(step);
+    const auto plain = encode_query<mailboxes>(mail::read_states{});
+    auto parts = wire::split_request(plain.view()).value_or(wire::request_parts{});
+    parts.version = version;
+    call(query{wire::join_request(parts), consistency::session, in_.taken},
+         [this, step, version, taken = in_.taken](bool is_used) {
+           stride_ = is_used ? 2 * step : 1;
+           if (is_used)
+             used_ = std::max(used_, version);
+           else if (step == 1)
+             checked_ = std::max(checked_, taken);
+         });
+  }
+
+  /// `mailboxes` refuses the version while an older host runs. Its end changes the placement.
+  void raise() {
+    call(command{.body = encode_command<mailboxes>(mail::raise_version{used_})},
+         [this, version = used_, placement = in_.placement](bool is_raised) {
+           if (is_raised)
+             in_.version = std::max(in_.version, version);
+           else
+             refused_ = {version, placement};
+         });
+  }
+
+  /// Calls `then(true)` after a reply, and `then(false)` after a refusal.
+  template <class Then> void call(request_body what, Then then) {
+    is_calling_ = true;
+    in_.calls.call(std::move(what), in_.terms.lease,
+                   [this, then](const expected<reply>& got, instant now) {
+                     const bool has_result = got || contender::is_final(got.error().code);
+                     is_calling_ = false;
+                     pause_.on_result(has_result ? errc::none : got.error().code, now);
+                     if (has_result)
+                       then(got.has_value());
+                   });
   }
 
   host_context& in_;
-  mail::channel calls_{in_.calls};
-  std::uint32_t version_ = 1;
-  instant looks_at_ = instant::min();
+  understudy::detail::call_pause pause_;
+  bool is_calling_ = false;
+  std::uint32_t version_ = 1; ///< of the kinds, at the last step
+  std::uint32_t used_ = 0;    ///< the cluster uses at least this version
+  log_index checked_ = {};    ///< it uses no later version up to this entry
+  std::uint64_t stride_ = 1;  ///< from `settled` to the version of the next check
+  std::pair<std::uint32_t, std::uint64_t> refused_; ///< the version and the placement of a raise
   std::set<wire::detail::type_lister*> reset_;
 };
 
