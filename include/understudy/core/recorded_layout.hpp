@@ -33,7 +33,20 @@ struct recorded_layout {
 /// single machine counts as an adopted member. Empty: the numbers are unknown.
 using command_counts = std::vector<std::uint16_t>;
 
-/// The layout that a member has, while it differs from the record.
+/// A *draft* is a digest of the types that a member has for a version before its switch. It begins
+/// with a tag and a subject, so that a configuration can store it as a further `layout_vote`.
+struct layout_draft {
+  static constexpr std::uint64_t tag = 0xD4AF75;
+
+  /// `subject` is 0 for the state machine, and otherwise stands for a kind.
+  [[nodiscard]] static std::uint64_t of(std::uint16_t subject, std::uint64_t digest) {
+    return tag << 40 | std::uint64_t{subject} << 24 | (digest & 0xFF'FFFF);
+  }
+  [[nodiscard]] static bool is_one(std::uint64_t digest) { return digest >> 40 == tag; }
+  [[nodiscard]] static std::uint64_t subject_in(std::uint64_t draft) { return draft >> 24; }
+};
+
+/// The layout that a member has while it differs from the record, or a draft.
 struct layout_vote {
   member_id who = {};
   std::uint64_t digest = 0;     ///< 0: the member proposes no new record

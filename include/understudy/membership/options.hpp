@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -90,6 +91,8 @@ struct monitor_options {
   /// then differ without the event `settings_differ`.
   bool compares_min_voters = true;
   wire::detail::build_types types = {}; ///< Internal: of the state machine; may be empty
+  /// Internal: returns the drafts of the kinds that this node has hosted; may be empty.
+  std::function<std::vector<std::uint64_t>()> kind_drafts = {};
 };
 
 /// Maximum number of seeds.

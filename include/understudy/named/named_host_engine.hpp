@@ -361,9 +361,13 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{
       plan->admission, &plan->admission->obstacle});
   plan->admission->kinds = check_of_kinds(plan->terms.types, from.route().value_or(0));
-  if (const auto checks = from.body().checks())
+  if (const auto checks = from.body().checks()) {
     checks->add(std::shared_ptr<const understudy::detail::state_check>{plan->admission,
                                                                        &plan->admission->kinds});
+    if (plan->terms.common_from > 0) // otherwise the kinds have their own switch
+      for (const auto& one : plan->terms.types)
+        checks->add_draft(one.draft_in(plan->terms.version));
+  }
   singleton_lock lock{handler_for(system, lease_source{from}), options.lease,
                       std::bind_front(send_host_call, plan), host_lapse_limit, plan->lapses};
   const auto spawn = [&system, plan](singleton_lease lease) {

@@ -14,8 +14,10 @@
 #include <understudy/core/state_check.hpp>
 #include <understudy/roster/layout_votes.hpp>
 
+#include <cstdint>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -33,6 +35,17 @@ public:
     added_.push_back(std::move(added));
   }
 
+  /// Takes the draft of a kind. It outlasts its host, so that a stopped node still has it.
+  void add_draft(std::uint64_t draft) {
+    const std::lock_guard lock{drafts_mutex_};
+    drafts_.insert(draft);
+  }
+
+  [[nodiscard]] std::vector<std::uint64_t> drafts() const {
+    const std::lock_guard lock{drafts_mutex_};
+    return {drafts_.begin(), drafts_.end()};
+  }
+
   /// Returns the first failure.
   [[nodiscard]] expected<void> run(const machine_port& on) const {
     const std::lock_guard lock{mutex_};
@@ -47,6 +60,8 @@ private:
   const state_check first_;
   mutable std::mutex mutex_;
   std::vector<std::weak_ptr<const state_check>> added_;
+  mutable std::mutex drafts_mutex_; ///< the monitor must not wait for a check
+  std::set<std::uint64_t> drafts_;
 };
 
 /// Fails if a node could not load a snapshot of this build, because it lacks a member machine.

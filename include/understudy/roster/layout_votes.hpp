@@ -6,14 +6,22 @@
 ///
 /// A vote also declares the commands of its member. A member without a vote has those of the
 /// record.
+///
+/// The drafts of a member follow its vote, and repeat its commands. So an older release takes them
+/// for a vote against the record, and its members withdraw them after a rollback.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/member_name.hpp>
+#include <understudy/wire/codec.hpp>
 #include <understudy/wire/layout.hpp>
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace understudy::detail {
 
@@ -27,7 +35,51 @@ namespace understudy::detail {
 [[nodiscard]] inline std::optional<std::uint64_t> layout_vote_of(const configuration& in,
                                                                  member_id who) {
   const auto found = std::ranges::find(in.layout_votes, who, &layout_vote::who);
-  return found == in.layout_votes.end() ? std::nullopt : std::optional{found->digest};
+  if (found == in.layout_votes.end() || layout_draft::is_one(found->digest))
+    return std::nullopt;
+  return found->digest;
+}
+
+[[nodiscard]] inline std::vector<std::uint64_t> drafts_of(const configuration& in, member_id who) {
+  std::vector<std::uint64_t> all;
+  for (const auto& one : in.layout_votes)
+    if (one.who == who && layout_draft::is_one(one.digest))
+      all.push_back(one.digest);
+  return all;
+}
+
+/// Returns true if both lists have a subject, but no equal draft for it.
+[[nodiscard]] inline bool drafts_conflict(const std::vector<std::uint64_t>& a,
+                                          const std::vector<std::uint64_t>& b) {
+  return std::ranges::any_of(a, [&](std::uint64_t one) {
+    const auto is_alike = [&](std::uint64_t other) {
+      return layout_draft::subject_in(other) == layout_draft::subject_in(one);
+    };
+    const auto is_shared = [&](std::uint64_t other) {
+      return is_alike(other) && std::ranges::binary_search(a, other);
+    };
+    return std::ranges::any_of(b, is_alike) && std::ranges::none_of(b, is_shared);
+  });
+}
+
+/// Fails if the drafts of `version` conflict. A member with a later version has no draft of it.
+[[nodiscard]] inline expected<void> check_drafts(const configuration& in, std::uint32_t version) {
+  std::map<std::vector<std::uint64_t>, std::string> builds;
+  for (const auto& one : in.members)
+    if (one.status != standing::evicted && one.machine_version == version) {
+      auto& names = builds[drafts_of(in, one.id)];
+      names += (names.empty() ? "" : ", ") + name_among(in.members, one.id);
+    }
+  for (const auto& [a, some] : builds)
+    for (const auto& [b, others] : builds)
+      if (drafts_conflict(a, b))
+        return fail(errc::version_unsupported,
+                    ("the types of version " + std::to_string(version) + " on ")
+                        .append(some)
+                        .append(" differ from those on ")
+                        .append(others)
+                        .append(": run the same build on all nodes first"));
+  return {};
 }
 
 [[nodiscard]] inline bool all_vote_for(const configuration& in, const recorded_layout& one) {
@@ -52,7 +104,36 @@ namespace understudy::detail {
   return found == in.layout_votes.end() ? recorded : found->commands;
 }
 
-/// A declaration of the recorded layout only withdraws the member's earlier vote.
+/// Returns the declaration of `drafts`, which ascend. An older leader refuses it for its version.
+[[nodiscard]] inline recorded_layout declaration_of(const std::vector<std::uint64_t>& drafts,
+                                                    std::uint32_t version) {
+  return {version, layout_draft::of(0, 0), wire::encode(drafts)};
+}
+
+/// Replaces the drafts of a member, and keeps its vote.
+[[nodiscard]] inline expected<configuration> with_drafts(configuration next, const member& who,
+                                                         const recorded_layout& declared) {
+  constexpr std::size_t drafts_max = 1'024;
+  if (next.protocol_version < layouts_since || declared.version <= next.machine_version)
+    return fail(errc::version_not_in_use, "the drafts are not for a later version");
+  const auto drafts = wire::decode<std::vector<std::uint64_t>>(declared.types.view());
+  if (!drafts || drafts->size() > drafts_max || !std::ranges::is_sorted(*drafts)
+      || !std::ranges::all_of(*drafts, layout_draft::is_one))
+    return fail(errc::undecodable, "the drafts are malformed");
+  const auto commands = declared_commands(next, who, recorded_commands(next));
+  auto& votes = next.layout_votes;
+  std::erase_if(votes, [&](const layout_vote& one) {
+    return one.who == who.id ? layout_draft::is_one(one.digest)
+                             : std::ranges::count(next.members, one.who, &member::id) == 0;
+  });
+  for (const auto one : *drafts)
+    votes.insert(std::ranges::upper_bound(votes, who.id, {}, &layout_vote::who),
+                 {who.id, one, commands});
+  return next;
+}
+
+/// A declaration of the recorded layout only withdraws the member's earlier vote. Each vote
+/// withdraws its drafts.
 [[nodiscard]] inline expected<configuration> with_layout_vote(configuration next, member_id who,
                                                               const recorded_layout& own) {
   if (next.protocol_version < layouts_since || own.version != next.machine_version)

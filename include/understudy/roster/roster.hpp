@@ -342,7 +342,9 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   if (!who)
     return tl::unexpected{who.error()};
   if (what.protocol_version == declare_versions::of_layout)
-    return with_layout_vote(std::move(next), what.who, what.layout);
+    return layout_draft::is_one(what.layout.digest)
+               ? with_drafts(next, **who, what.layout)
+               : with_layout_vote(std::move(next), what.who, what.layout);
   if (auto good = knows_enough(next, what.who, what.machine_version); !good)
     return tl::unexpected{good.error()};
   (*who)->protocol_version = what.protocol_version;
@@ -366,7 +368,11 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                 label_of(next, who->id) + " knows the state machine only up to version "
                     + std::to_string(who->machine_version) + ", not " + std::to_string(what.version)
                     + ": update the node first");
-  if (what.version > next.machine_version && next.protocol_version >= command_counts_since)
+  if (what.version == next.machine_version)
+    return next;
+  if (auto good = check_drafts(next, what.version); !good)
+    return tl::unexpected{std::move(good.error())};
+  if (next.protocol_version >= command_counts_since)
     next.layout_votes.clear(); // they lack the commands of the new version
   next.machine_version = what.version;
   return next;

@@ -303,6 +303,7 @@ start_node(caf::actor_system& system, node_options&& options, hosted_machine wha
     return tl::unexpected<failure>{std::move(good.error())};
   if (!what.checks)
     what.checks = std::make_shared<detail::state_checks>();
+  options.monitor.kind_drafts = [checks = what.checks] { return checks->drafts(); };
   if (recover) // a program with its own main may have read the backup itself
     options.restore.clear();
   options.log = detail::one_at_a_time(std::move(options.log));

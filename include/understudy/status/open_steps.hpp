@@ -67,7 +67,8 @@ namespace understudy::detail {
 [[nodiscard]] inline bool lacks_record(const configuration& in, const node_status& s) {
   if (in.protocol_version < layouts_since || in.layout.version >= in.machine_version)
     return false;
-  const auto& votes = in.layout_votes;
+  auto votes = in.layout_votes;
+  std::erase_if(votes, [](const layout_vote& one) { return layout_draft::is_one(one.digest); });
   const auto differs = [&](const layout_vote& one) { return one.digest != votes.front().digest; };
   const auto is_silent = [&](const member_status& m) {
     return s.leader == s.id && m.id != s.id && !m.in_contact && !votes.empty()

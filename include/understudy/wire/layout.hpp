@@ -34,6 +34,9 @@ struct build_types {
   /// the digest leaves them out.
   [[nodiscard]] recorded_layout record_in(std::uint32_t version) const;
 
+  /// Returns a digest of the layout without its queries, and without the scopes of its types.
+  [[nodiscard]] std::uint64_t digest_in(std::uint32_t version) const;
+
   /// Returns the first `lists_max` lists of types, as release 0.7.0 records them. The first list of
   /// a kind has its messages.
   [[nodiscard]] recorded_layout layout_in(std::uint32_t version,

@@ -127,6 +127,18 @@ UNDERSTUDY_SEAM recorded_layout build_types::record_in(std::uint32_t version) co
   return {version, understudy::detail::kind_digest::of(digest, whole.parts[0].parts.size()), types};
 }
 
+UNDERSTUDY_SEAM std::uint64_t build_types::digest_in(std::uint32_t version) const {
+  layout_tracer traced{trace_mode::stored};
+  trace_types(*this, version, traced);
+  auto& whole = traced.result();
+  if (is_kind)
+    drop_queries(whole);
+  else
+    std::ranges::for_each(whole.parts, drop_queries);
+  drop_scopes(whole);
+  return digest_of(encode_layout(whole).view(), version);
+}
+
 UNDERSTUDY_SEAM recorded_layout build_types::layout_in(std::uint32_t version,
                                                        std::size_t lists_max) const {
   layout_tracer traced{trace_mode::as_released};

@@ -39,6 +39,15 @@ inline void drop_queries(layout_node& triple) {
     triple.parts[queries_position].parts.clear();
 }
 
+/// Keeps a full name only where it tells two choices apart.
+inline void drop_scopes(layout_node& whole) {
+  for (auto& one : whole.parts) {
+    if (std::ranges::count(whole.parts, one.name, &layout_node::name) == 1)
+      one.full_name.clear();
+    drop_scopes(one);
+  }
+}
+
 /// Removes the queries that one of two triples has appended.
 inline void drop_appended_queries(layout_node& one, layout_node& other) {
   if (std::min(one.parts.size(), other.parts.size()) <= queries_position)

@@ -16,6 +16,7 @@
 #include <string>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 namespace understudy::detail {
 
@@ -31,13 +32,25 @@ public:
       for (auto& line : options.types.omitted_fields())
         warn(std::move(line), s);
     compare(options, s);
-    if (!has_to_vote(options, *s.view.committed.content)
-        || s.view.committed.content->layout.digest != compared_)
+    const auto& in = *s.view.committed.content;
+    if (in.protocol_version < layouts_since || in.machine_version > options.self.machine_version
+        || in.layout.digest != compared_)
       return order_.withdraw(requests);
-    const declare_versions vote{
-        .who = s.self, .protocol_version = declare_versions::of_layout, .layout = vote_};
-    static_cast<void>(
-        order_.pump(vote, s.now + options.order_patience, options.seat_retry, requests, s));
+    const auto drafts = own_drafts(options, in);
+    const bool lacks_drafts = drafts != drafts_of(in, s.self);
+    const bool votes = has_to_vote(options, in) || (lacks_drafts && drafts.empty());
+    if (std::exchange(was_voting_, votes) != votes)
+      order_.withdraw(requests);
+    if (!votes && (!lacks_drafts || refused_in_ == s.view.term))
+      return order_.withdraw(requests);
+    const declare_versions what{
+        .who = s.self,
+        .protocol_version = declare_versions::of_layout,
+        .layout = votes ? vote_ : declaration_of(drafts, options.self.machine_version)};
+    const auto got
+        = order_.pump(what, s.now + options.order_patience, options.seat_retry, requests, s);
+    if (!votes && got && !*got && got->error().code == errc::version_not_in_use)
+      refused_in_ = s.view.term;
   }
 
 private:
@@ -77,10 +90,21 @@ private:
     return wire::detail::commands_in(own) == recorded_commands(in) ? in.layout : own;
   }
 
+  /// Returns no drafts once the version of this build is in use, or if an operator accepts all
+  /// types.
+  [[nodiscard]] std::vector<std::uint64_t> own_drafts(const monitor_options& options,
+                                                      const configuration& in) {
+    if (options.self.machine_version == in.machine_version || options.types.overrides)
+      return {};
+    if (draft_ == 0)
+      draft_ = layout_draft::of(0, options.types.digest_in(options.self.machine_version));
+    auto all = options.kind_drafts ? options.kind_drafts() : std::vector<std::uint64_t>{};
+    all.insert(all.begin(), draft_);
+    return all;
+  }
+
   /// A member votes again if the last member that disagreed has left.
   [[nodiscard]] bool has_to_vote(const monitor_options& options, const configuration& in) {
-    if (in.protocol_version < layouts_since || in.machine_version > options.self.machine_version)
-      return false;
     if (const std::tuple now{in.protocol_version, in.machine_version, in.layout.digest};
         std::exchange(chosen_for_, now) != now) {
       vote_ = choose(options.types, in);
@@ -98,6 +122,9 @@ private:
   std::tuple<std::uint32_t, std::uint32_t, std::uint64_t> chosen_for_;
   recorded_layout vote_;
   std::optional<layout_vote> wanted_; ///< in the configuration
+  std::uint64_t draft_ = 0;
+  std::optional<term_number> refused_in_; ///< its leader is too old to store drafts
+  bool was_voting_ = false;               ///< `order_` has a vote, and not the drafts
   own_order order_;
 };
 

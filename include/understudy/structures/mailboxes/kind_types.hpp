@@ -4,6 +4,7 @@
 /// \file
 /// Checks the kinds of a host or a sender against the layouts that `mailboxes` has recorded.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/layout_table.hpp>
@@ -31,6 +32,12 @@ struct kind_types {
   std::uint32_t since;
   std::uint32_t known; ///< the version of this kind, or of its host
   std::size_t messages;
+
+  /// Returns the `layout_draft` of this kind in `version`.
+  [[nodiscard]] std::uint64_t draft_in(std::uint32_t version) const {
+    const auto subject = static_cast<std::uint16_t>(digest_of(bytes{name}.view()) % UINT16_MAX + 1);
+    return understudy::detail::layout_draft::of(subject, types.digest_in(version));
+  }
 
   /// Works like `build_types::check`.
   [[nodiscard]] expected<std::string> check(const mail::layouts_by_kind& recorded) const {
