@@ -182,7 +182,9 @@ public:
     if (!may_ask_seeds())
       return;
     if (state_ == membership::entering && what.code == errc::none && what.roster.content)
-      if (const auto good = options_->types.check(what.roster.content->layout); !good)
+      if (const auto good = detail::check_build(options_->types, options_->self.machine_version,
+                                                *what.roster.content);
+          !good)
         return give_up(good.error(), out);
     const auto why = entering_.heard(from, what, now, out);
     if (!why || state_ == membership::entering)

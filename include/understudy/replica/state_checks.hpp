@@ -70,14 +70,9 @@ private:
   if (!own.commands.counts_in)
     return {};
   const auto lists = own.commands.counts_in(in.machine_version).size();
-  if (lists <= 2) // no build has fewer
-    return {};
-  const auto recorded = recorded_commands(in);
-  for (const auto& one : in.members)
-    if (const auto counts = declared_commands(in, one, recorded);
-        !counts.empty() && counts.size() < lists)
-      return fail(errc::version_not_in_use,
-                  "other builds lack its last member: write `adds_member<N, TAG>` in `versions`");
+  if (lists > 2 && any_has_fewer(in, lists)) // no build has fewer than two
+    return fail(errc::version_not_in_use,
+                "other builds lack its last member: write `adds_member<N, TAG>` in `versions`");
   return {};
 }
 

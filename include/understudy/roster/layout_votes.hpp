@@ -17,10 +17,12 @@
 #include <understudy/wire/layout.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace understudy::detail {
@@ -102,6 +104,40 @@ namespace understudy::detail {
     return {};
   const auto found = std::ranges::find(in.layout_votes, of.id, &layout_vote::who);
   return found == in.layout_votes.end() ? recorded : found->commands;
+}
+
+/// Returns true if a member has declared that its build has fewer than `lists` lists of commands.
+[[nodiscard]] inline bool any_has_fewer(const configuration& in, std::size_t lists) {
+  const auto recorded = recorded_commands(in);
+  return std::ranges::any_of(in.members, [&](const member& one) {
+    const auto counts = declared_commands(in, one, recorded);
+    return !counts.empty() && counts.size() < lists;
+  });
+}
+
+/// Fails if a build of `version` would misread the data, or has a new member machine without its
+/// row.
+///
+/// The second needs a proof that the member is not in use. A record of protocol 9 or of an earlier
+/// version is none, and neither is a record that all members have outgrown.
+[[nodiscard]] inline expected<void> check_build(const wire::detail::build_types& own,
+                                                std::uint32_t version, const configuration& in) {
+  if (auto good = own.check(in.layout); !good)
+    return tl::unexpected{std::move(good.error())};
+  if (!own.list || own.overrides || version <= in.machine_version)
+    return {};
+  const auto recorded = recorded_commands(in).size();
+  const auto names = own.members_in(in.machine_version);
+  if (recorded == 0 || recorded >= names.size() || !any_has_fewer(in, names.size()))
+    return {};
+  std::string rows;
+  for (auto i = recorded; i < names.size(); ++i)
+    rows += (rows.empty() ? "adds_member<" : ", adds_member<") + std::to_string(version) + ", "
+            + names[i] + '>';
+  return fail(errc::version_unsupported, "version " + std::to_string(in.machine_version)
+                                             + " does not have the member `" + names[recorded]
+                                             + "`, so a rollback would undo its commands: write `"
+                                             + rows + "` in `versions`");
 }
 
 /// Returns the declaration of `drafts`, which ascend. An older leader refuses it for its version.

@@ -257,7 +257,7 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   follow(*plan, o);
   auto good = validate(o, start.self, start.returning);
   if (const auto roster = newest_configuration(start.found).content; good && roster)
-    good = o.monitor.types.check(roster->layout).map([](const auto&) {}); // the monitor warns
+    good = check_build(o.monitor.types, machine_version, *roster); // the monitor warns
   if (good)
     good = connect(o, random, system, start, plan->voters);
   // If its certificate lacks the name in the roster, the node enters again under its new name.

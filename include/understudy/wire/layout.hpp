@@ -48,6 +48,9 @@ struct build_types {
   [[nodiscard]] expected<std::string> check(const recorded_layout& stored,
                                             std::uint32_t known = UINT32_MAX) const;
 
+  /// Returns the names of the lists that `commands_in` counts. Each member has that of its tag.
+  [[nodiscard]] std::vector<std::string> members_in(std::uint32_t version) const;
+
   /// Returns true if a record of this build would guard all that `stored` guards, and more.
   [[nodiscard]] bool extends(const recorded_layout& stored) const;
 

@@ -183,6 +183,16 @@ UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& 
                                   : "");
 }
 
+UNDERSTUDY_SEAM std::vector<std::string> build_types::members_in(std::uint32_t version) const {
+  layout_tracer traced{trace_mode::stored};
+  trace_types(*this, version, traced);
+  std::vector<std::string> all;
+  all.reserve(traced.result().parts.size());
+  for (const auto& one : traced.result().parts)
+    all.push_back(one.name);
+  return all;
+}
+
 UNDERSTUDY_SEAM bool build_types::extends(const recorded_layout& stored) const {
   const auto found = compare_with(*this, stored, UINT32_MAX);
   return found.grows && !found.shrinks && found.proofs.empty();
