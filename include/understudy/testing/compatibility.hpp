@@ -42,6 +42,7 @@ namespace understudy::testing {
 struct compatibility {
   std::vector<std::uint32_t> versions = {}; ///< of the files that were compared, ascending
   bool wrote = false; ///< the file of this build's version is new, or has new lines
+  std::vector<std::string> warnings = {}; ///< the check also prints them to standard error
 };
 
 namespace releases {

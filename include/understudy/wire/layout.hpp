@@ -64,6 +64,9 @@ struct build_types {
   /// Returns a warning for each field whose value gets lost, through its `serialize` or its mark.
   [[nodiscard]] std::vector<std::string> omitted_fields() const;
 
+  /// Returns a warning for each added field in a key that `version` does not store yet.
+  [[nodiscard]] std::vector<std::string> marked_keys(std::uint32_t version) const;
+
   /// Returns the position of each field of a plain struct, among the fields of its version.
   [[nodiscard]] std::map<std::string, std::size_t> field_positions() const;
 };

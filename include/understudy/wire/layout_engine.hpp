@@ -229,6 +229,22 @@ UNDERSTUDY_SEAM std::vector<std::string> build_types::omitted_fields() const {
   return {lines.begin(), lines.end()};
 }
 
+UNDERSTUDY_SEAM std::vector<std::string> build_types::marked_keys(std::uint32_t version) const {
+  layout_tracer all{trace_mode::all_fields};
+  trace_types(*this, version, all);
+  layout_tracer stored{trace_mode::stored};
+  if (!all.marked_keys().empty())
+    trace_types(*this, version, stored);
+  std::vector<std::string> lines;
+  for (const auto& one : all.marked_keys())
+    if (!stored.marked_keys().contains(one))
+      lines.push_back('`' + one
+                      + "` is an added field in the key of a map or set. Set it only after the "
+                        "switch, because two keys that merge before it stop a state machine or set "
+                        "a message aside");
+  return lines;
+}
+
 UNDERSTUDY_SEAM std::map<std::string, std::size_t> build_types::field_positions() const {
   layout_tracer traced{trace_mode::all_fields};
   trace_types(*this, UINT32_MAX, traced);

@@ -41,6 +41,8 @@ public:
 
   [[nodiscard]] layout_node& result() { return open_.front().made; }
   [[nodiscard]] const std::set<std::string>& omitted() const { return omitted_; }
+  /// Returns the added fields in keys, as `type::field`.
+  [[nodiscard]] const std::set<std::string>& marked_keys() const { return marked_keys_; }
   [[nodiscard]] const std::map<std::string, std::size_t>& positions() const { return positions_; }
   [[nodiscard]] const std::map<std::size_t, mark_limit>& limits() const { return limits_; }
 
@@ -81,6 +83,8 @@ public:
     }
     note_own_bytes();
     auto name = name_of(value, extent);
+    if (extends_key())
+      marked_keys_.insert(open_.back().made.type + (name.empty() ? "" : "::") + name);
     if (open_.back().made.sort == shape_sort::record
         && open_.back().made.parts.size() >= parts_max) {
       open_.back().made.has_own_load = true;
@@ -136,6 +140,17 @@ private:
     return of.sort == shape_sort::record && std::ranges::any_of(open_, [&](const level& one) {
              return one.of && one.of->type && *one.of->type == *of.type;
            });
+  }
+
+  /// Returns true if the next value is an added field in the key of an older map or set.
+  [[nodiscard]] bool extends_key() const {
+    bool is_in_key = false;
+    for (const auto& one : open_) {
+      if (one.since >= open_.back().since)
+        return is_in_key && &one == &open_.back();
+      is_in_key = is_in_key || (one.of && one.of->has_unique_keys && one.made.parts.empty());
+    }
+    return false;
   }
 
   void name_after(const std::type_info& type) {
@@ -246,6 +261,7 @@ private:
   output_archive archive_;
   std::list<level> open_;
   std::set<std::string> omitted_;
+  std::set<std::string> marked_keys_;
   std::map<std::string, std::size_t> positions_;
   std::map<std::size_t, mark_limit> limits_; ///< by the position in the result
   std::map<std::type_index, std::uint32_t> class_versions_;

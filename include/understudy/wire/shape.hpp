@@ -51,6 +51,7 @@ struct shape {
   bool has_class_version = false;   ///< its `serialize` takes cereal's version
   /// Set if the type has more data than the base whose `serialize` it inherits: that base's bytes.
   std::optional<std::size_t> inherited_bytes = {};
+  bool has_unique_keys = false; ///< its first part is the key of a map or a set
 };
 
 class tracer {
@@ -169,6 +170,13 @@ concept has_ordered_keys = requires { typename T::key_compare; };
 template <class T>
 concept known_container = (has_allocator<T> || has_ordered_keys<T>) && !is_application_type<T>();
 
+/// Only a container with unique keys reports whether it has inserted a value.
+template <class T> consteval shape with_keys(shape of) {
+  of.has_unique_keys
+      = requires(T& all, typename T::value_type (&make)()) { all.insert(make()).second; };
+  return of;
+}
+
 template <class T> consteval shape general_shape() {
   if constexpr (std::is_enum_v<T>)
     return enum_shape<T>();
@@ -180,9 +188,10 @@ template <class T> consteval shape general_shape() {
   else if constexpr (!known_container<T>)
     return record_shape<T>();
   else if constexpr (requires { typename T::mapped_type; })
-    return shape_with<typename T::key_type, typename T::mapped_type>(shape_sort::list);
+    return with_keys<T>(
+        shape_with<typename T::key_type, typename T::mapped_type>(shape_sort::list));
   else
-    return shape_with<typename T::value_type>(shape_sort::list);
+    return with_keys<T>(shape_with<typename T::value_type>(shape_sort::list));
 }
 
 template <class T> inline constexpr shape wrapper_shape{shape_sort::wrapper, unfold_value<T>};

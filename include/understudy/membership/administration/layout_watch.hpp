@@ -29,8 +29,10 @@ public:
     if (!options.types.list || !own || own->status != standing::present)
       return order_.withdraw(requests);
     if (!std::exchange(has_begun_, true))
-      for (auto& line : options.types.omitted_fields())
-        warn(std::move(line), s);
+      for (const auto& lines : {options.types.omitted_fields(),
+                                options.types.marked_keys(s.view.newest.content->machine_version)})
+        for (const auto& line : lines)
+          warn(line, s);
     compare(options, s);
     const auto& in = *s.view.committed.content;
     if (in.protocol_version < layouts_since || in.machine_version > options.self.machine_version

@@ -100,6 +100,9 @@ private:
         return in_.calls.lose();
       if (!doubt->empty())
         in_.driver.warn(*doubt);
+      if (one.since <= version_ && version_ < in_.terms.version)
+        for (const auto& line : one.types.marked_keys(version_))
+          in_.driver.warn(line);
       const auto stored = recorded.find(one.name);
       if (stored == recorded.end() || !own_.kinds.contains(one.name))
         continue;

@@ -20,7 +20,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <cstdio>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <sstream>
@@ -216,6 +218,23 @@ private:
   std::string differences_;
 };
 
+/// Prints and returns the warnings about the update from the previous recorded version.
+[[nodiscard]] inline std::vector<std::string>
+warn_of_update(const build& current, const std::vector<std::uint32_t>& recorded) {
+  const auto& kind = current.blank->kind();
+  const auto own = std::ranges::lower_bound(recorded, kind.version);
+  const auto previous = own == recorded.begin() ? std::max(kind.version, 2U) - 1 : *std::prev(own);
+  auto all = wire::detail::types_of(*current.blank).marked_keys(previous);
+  const auto of_kinds = kind.common_from > 0 ? previous : std::max(current.kinds.version, 2U) - 1;
+  for (const auto& one : current.kinds.types)
+    for (auto& line : one.types.marked_keys(std::max(of_kinds, one.since)))
+      if (std::ranges::count(all, line) == 0)
+        all.push_back(std::move(line));
+  for (const auto& line : all)
+    std::fprintf(stderr, "understudy: %s\n", line.c_str());
+  return all;
+}
+
 UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& directory,
                                               const build& current) {
   const auto path_of = [&](std::uint32_t v) { return (directory / file_name_of(v)).string(); };
@@ -265,11 +284,10 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   const auto before = newest_lines.size();
   newest.extend(newest_lines);
   kinds.extend(newest_lines);
-  if (newest_lines.size() == before)
-    return compatibility{*versions, false};
-  return write_release_file(path_of(known), newest_lines).map([&] {
-    return compatibility{*versions, true};
-  });
+  compatibility found{*versions, newest_lines.size() != before, warn_of_update(current, *versions)};
+  if (!found.wrote)
+    return found;
+  return write_release_file(path_of(known), newest_lines).map([&] { return found; });
 }
 
 UNDERSTUDY_SEAM std::string short_name(const std::type_info& type) {

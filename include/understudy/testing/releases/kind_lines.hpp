@@ -26,6 +26,7 @@
 #include <string_view>
 #include <type_traits>
 #include <typeinfo>
+#include <vector>
 
 namespace understudy::testing::releases {
 
@@ -50,6 +51,7 @@ struct kinds_build {
   std::uint32_t version = 1;
   std::function<void(std::uint32_t version, release_lines& to)> add_layouts = {};
   release_lines samples = {}; ///< and choices. A line is compared only if a file has its key
+  std::vector<structures::detail::kind_types> types = {};
 };
 
 /// A name that a key cannot hold appears in hexadecimal.
@@ -155,7 +157,9 @@ void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
 template <class... Kinds, class... Samples>
 [[nodiscard]] kinds_build kinds_of(const Samples&... samples) {
   using structures::detail::kind_types;
-  kinds_build all{std::max({kind_types{{}, understudy::detail::outline_of_kind<Kinds>}.known...})};
+  kinds_build all{.types = {kind_types{{}, understudy::detail::outline_of_kind<Kinds>}...}};
+  for (const auto& one : all.types)
+    all.version = std::max(all.version, one.known);
   all.add_layouts = [](std::uint32_t version, release_lines& to) {
     (add_kind_layouts<Kinds>(version, to), ...);
   };
