@@ -37,6 +37,7 @@ struct catalog_entry {
   understudy::detail::state_answerer answer = nullptr;     ///< set for a query of a kind
   const understudy::detail::kind_outline* types = nullptr; ///< set for a kind
   understudy::detail::command_opener open = nullptr;       ///< set for a command with parts
+  bool is_offered = false; ///< its JSON leaves out the fields whose version is not in use
 
   /// Returns true for a message or a query of a kind.
   [[nodiscard]] bool needs_actor() const { return is == sort::message || answer; }

@@ -177,6 +177,7 @@ catalog::offer(const std::vector<std::string>& names) const {
                        "as order/cancel");
     if (std::ranges::count(offered, found->name, &catalog_entry::name) > 0)
       return refusal("'" + found->name + "' is listed twice");
+    found->is_offered = true;
     offered.push_back(std::move(*found));
   }
   return offered;

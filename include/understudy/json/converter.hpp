@@ -8,6 +8,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/json/hidden_fields.hpp>
 #include <understudy/wire/description.hpp>
 
 #include <cstddef>
@@ -21,7 +22,7 @@ namespace understudy::web::detail {
 
 struct converted_value {
   bytes data = {};           ///< with the fields up to `version` in place
-  std::uint32_t version = 1; ///< the oldest version that has all given fields
+  std::uint32_t version = 1; ///< the oldest version that holds all given values
   std::string newest = {};   ///< the path of a given field of that version, unless it is 1
   std::string varying = {};  ///< the path of a missing field whose initial value is not constant
 
@@ -45,11 +46,13 @@ bytes_from_json(const wire::detail::description& type, const std::string& text);
 /// `data` has the fields up to `version` in place. Without a version it is layered.
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::string>
 json_field(std::string_view name, const wire::detail::description& type,
-           std::span<const std::byte> data, std::optional<std::uint32_t> version = {});
+           std::span<const std::byte> data, std::optional<std::uint32_t> version = {},
+           hidden_fields hidden = {});
 
-/// Returns the JSON of a value, with all its added fields. Throws what its `serialize` throws.
+/// Returns the JSON of a value. Throws what its `serialize` throws.
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::string> json_of(const wire::detail::description& type,
-                                                            wire::detail::value_writer value);
+                                                            wire::detail::value_writer value,
+                                                            hidden_fields hidden = {});
 
 } // namespace understudy::web::detail
 

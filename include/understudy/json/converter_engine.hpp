@@ -43,7 +43,7 @@ UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& typ
 struct writer_pass {
   std::string_view name;
   const description& type;
-  json_writer writer = {};
+  json_writer writer;
   bool is_complete = false;
 
   void serialize(wire::input_archive& from) { is_complete = writer.pass(name, type, from); }
@@ -53,9 +53,10 @@ struct writer_pass {
 /// Throws if the bytes contradict the description.
 [[nodiscard]] inline std::string described_field(std::string_view name, const description& type,
                                                  std::span<const std::byte> data,
-                                                 std::optional<std::uint32_t> version) {
+                                                 std::optional<std::uint32_t> version,
+                                                 hidden_fields hidden) {
   std::size_t layers_bytes = 0;
-  for (writer_pass plain{name, type}; layers_bytes == 0;) {
+  for (writer_pass plain{name, type, json_writer{hidden}}; layers_bytes == 0;) {
     wire::input_archive from{data};
     from.select({.used = version.value_or(1)});
     plain.serialize(from);
@@ -65,7 +66,7 @@ struct writer_pass {
   }
   if (version)
     throw wire::malformed{"extra bytes at the end"};
-  writer_pass layered{name, type};
+  writer_pass layered{name, type, json_writer{hidden}};
   while (!layered.is_complete)
     wire::detail::read_with_layers(data, layers_bytes, wire::detail::value_reader{&layered});
   return std::move(layered.writer.text);
@@ -73,10 +74,11 @@ struct writer_pass {
 
 UNDERSTUDY_SEAM expected<std::string> json_field(std::string_view name, const description& type,
                                                  std::span<const std::byte> data,
-                                                 std::optional<std::uint32_t> version) {
+                                                 std::optional<std::uint32_t> version,
+                                                 hidden_fields hidden) {
   try {
     try {
-      return described_field(name, type, data, version);
+      return described_field(name, type, data, version, hidden);
     } catch (const conversion_failure&) {
       throw;
     } catch (...) { // an opaque type can throw anything
@@ -88,11 +90,11 @@ UNDERSTUDY_SEAM expected<std::string> json_field(std::string_view name, const de
   }
 }
 
-UNDERSTUDY_SEAM expected<std::string> json_of(const description& type,
-                                              wire::detail::value_writer value) {
+UNDERSTUDY_SEAM expected<std::string>
+json_of(const description& type, wire::detail::value_writer value, hidden_fields hidden) {
   wire::output_archive to;
   value(to);
-  auto field = json_field("", type, to.flush(), UINT32_MAX);
+  auto field = json_field("", type, to.flush(), UINT32_MAX, hidden);
   if (!field)
     return field;
   if (field->starts_with("\"_base64"))

@@ -9,7 +9,9 @@
 #include <understudy/wire/describe.hpp>
 #include <understudy/wire/json_form.hpp>
 
+#include <algorithm>
 #include <concepts>
+#include <cstdint>
 #include <exception>
 #include <memory>
 #include <string>
@@ -60,13 +62,17 @@ template <wire::codable T>
 
 /// Returns `value` as JSON on one line. Fails with `too_large`, or with `undecodable` if a string
 /// outside any struct is not UTF-8.
+///
+/// It leaves out the fields that were added after the version `in_use`, unless they are set.
 template <wire::codable T>
   requires std::default_initializable<T>
 [[nodiscard]] expected<std::string> encode_json(const T& value,
-                                                json_form shown = json_form::readable) {
+                                                json_form shown = json_form::readable,
+                                                std::uint32_t in_use = UINT32_MAX) {
   try {
     return web::detail::json_of(detail::description_in<T>(shown),
-                                wire::detail::value_writer{std::addressof(value)});
+                                wire::detail::value_writer{std::addressof(value)},
+                                {.after = std::max(in_use, 1U)});
   } catch (...) {
     return detail::failed_conversion();
   }

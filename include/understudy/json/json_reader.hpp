@@ -207,7 +207,6 @@ private:
       if (std::exchange(values[static_cast<std::size_t>(std::distance(type.parts.begin(), part))],
                         &item))
         refuse("has the field '" + part->name + "' twice");
-      need(part->since, step_to(item));
     }
     if (versions_.is_due(type, &to_))
       write(*type.class_version);
@@ -216,9 +215,24 @@ private:
     for (auto next = values.begin(); const auto& part : type.parts) {
       if (const auto* found = *next++; part.since <= version_)
         found ? field(part, *found) : initial(part, own.fresh_field());
+      else if (found && part.since > needed && !is_initial(part, *found, own.fresh_field()))
+        need(part.since, step_to(*found));
       own.next_field();
     }
     initials_ = outer;
+  }
+
+  /// Returns true if a field has a constant initial value, and `given` repeats it.
+  [[nodiscard]] bool is_initial(const description& part, const json_tree& given,
+                                const json_tree* fresh) {
+    if (fresh && fresh->dump() != tree_of(part, part.initial.view()).dump())
+      return false;
+    json_reader alone{UINT32_MAX};
+    alone.path_ = path_;
+    alone.values_ = values_;
+    alone.field(part, given);
+    values_ = alone.values_;
+    return alone.to_.take() == part.initial;
   }
 
   [[nodiscard]] static bool is_name_of(const description& part, std::string_view name) {

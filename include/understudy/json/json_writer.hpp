@@ -6,6 +6,7 @@
 
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/json/conversion.hpp>
+#include <understudy/json/hidden_fields.hpp>
 #include <understudy/json/json_tree.hpp>
 #include <understudy/json/numbers.hpp>
 
@@ -24,6 +25,8 @@ namespace understudy::web::detail {
 /// base64, and the next pass writes them.
 class json_writer {
 public:
+  explicit json_writer(hidden_fields hidden = {}) : hidden_{hidden} {}
+
   /// Returns false if the bytes need another pass.
   bool pass(std::string_view name, const description& type, wire::input_archive& from) {
     const auto before = coded_.size();
@@ -189,17 +192,29 @@ private:
       throw wire::malformed{"a value has another class version"};
     add("{");
     for (const auto& part : type.parts) {
-      if (auto* const source = from.archive_for(part.since)) {
-        field(part.name, part, *source);
-      } else {
-        wire::input_archive initial{part.initial.view()};
-        auto outer = std::exchange(versions_, {});
-        field(part.name, part, initial);
-        versions_ = std::move(outer);
-      }
-      add(",");
+      const auto start = text.size();
+      auto* const source = from.archive_for(part.since);
+      source ? field(part.name, part, *source) : initial_field(part);
+      if ((!source && hidden_.if_absent) || (part.since > hidden_.after && is_initial(part, start)))
+        text.resize(start);
+      else
+        add(",");
     }
     close('}');
+  }
+
+  void initial_field(const description& part) {
+    wire::input_archive initial{part.initial.view()};
+    auto outer = std::exchange(versions_, {});
+    field(part.name, part, initial);
+    versions_ = std::move(outer);
+  }
+
+  /// Returns true if the text from `start` on shows the initial value of `part`.
+  [[nodiscard]] bool is_initial(const description& part, std::size_t start) const {
+    for (json_writer other{hidden_};;)
+      if (wire::input_archive from{part.initial.view()}; other.pass(part.name, part, from))
+        return std::string_view{text}.substr(start) == other.text;
   }
 
   void opaque(const description& type, wire::input_archive& from) {
@@ -222,6 +237,7 @@ private:
     text += bracket;
   }
 
+  hidden_fields hidden_;
   std::set<std::size_t> coded_; ///< by their numbers
   std::size_t fields_ = 0;
   open_field field_;

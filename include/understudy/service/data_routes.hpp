@@ -72,7 +72,9 @@ public:
     if (found == all_.streams.end())
       return reply(
           error_answer("internal", "the member " + std::to_string(member) + " has no topics"));
-    node_.stream(*found, topics, asked, reply);
+    auto entry = *found;
+    entry.is_offered = true;
+    node_.stream(entry, topics, asked, reply);
   }
 
 private:

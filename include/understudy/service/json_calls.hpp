@@ -72,7 +72,7 @@ public:
       return reply(error_answer(good.error(), is_retry));
     const auto id = name.value_or(command_id{});
     const auto body = wire::address_request(entry.member, made.data);
-    responder to{entry.reply, std::move(made.newest), is_query, is_retry};
+    responder to{entry.reply, std::move(made.newest), is_query, is_retry, hidden_in(entry)};
     send(
         is_query ? request_body{understudy::detail::query_for(body, how)}
                  : command{.session = id.session,
@@ -143,10 +143,12 @@ private:
     std::string newest_field;
     bool is_query = false;
     bool is_retry = false;
+    std::function<hidden_fields()> hidden; ///< at the time of the reply
 
     [[nodiscard]] http_answer success(const bytes& body) const {
       return or_internal_error([&] {
-        const auto field = type ? json_field("reply", *type, body.view()) : std::string{};
+        const auto field
+            = type ? json_field("reply", *type, body.view(), {}, hidden()) : std::string{};
         if (!field)
           return error_answer(is_query ? "too_large" : "reply_too_large", field.error().detail);
         return http_answer{.body = '{' + *field + "}\n"};
@@ -191,8 +193,9 @@ private:
       require_repeatable(made, parameters);
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
-    auto then = [to = responder{entry.reply, std::move(made.newest), false, key.has_value()}, waits,
-                 reply = std::move(reply)](const expected<understudy::reply>& got) {
+    auto then = [to = responder{entry.reply, std::move(made.newest), false, key.has_value(),
+                                hidden_in(entry)},
+                 waits, reply = std::move(reply)](const expected<understudy::reply>& got) {
       if (!got)
         return reply(to.refusal(got.error()));
       reply(with_index(waits ? to.success(got->body) : http_answer{.status = 202, .body = "{}\n"},
@@ -219,7 +222,7 @@ private:
       hung_up = source.get_token();
       asked.on_hang_up = [source]() mutable { source.request_stop(); };
     }
-    auto then = [to = responder{entry.reply, {}, true}, how,
+    auto then = [to = responder{entry.reply, {}, true, false, hidden_in(entry)}, how,
                  reply = std::move(reply)](const expected<understudy::detail::name_reply>& got) {
       if (!got)
         return reply(to.refusal(got.error()));
@@ -245,6 +248,13 @@ private:
     if (all.empty() && !list.empty())
       return bad_parameter("the header If-None-Match must have the ETag of an earlier response");
     return all;
+  }
+
+  /// The reply of a state machine has only the fields in use.
+  [[nodiscard]] std::function<hidden_fields()> hidden_in(const catalog_entry& entry) const {
+    if (entry.is_offered && entry.needs_actor())
+      return [this] { return unused_fields(*node_); };
+    return [hides = entry.is_offered] { return hidden_fields{.if_absent = hides}; };
   }
 
   static void require_repeatable(const converted_value& made, call_parameters& parameters) {

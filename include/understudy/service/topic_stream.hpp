@@ -25,6 +25,13 @@
 
 namespace understudy::web::detail {
 
+/// Returns the fields to leave out of an event or of an actor's reply, whose bytes have all fields.
+[[nodiscard]] inline hidden_fields unused_fields(const node_body& at) {
+  const auto used = at.service_version();
+  return used == 0 ? hidden_fields{}
+                   : hidden_fields{std::max(used, std::max(at.kind().common_from, 1U) - 1)};
+}
+
 struct streamed_topics {
   std::vector<std::string> names = {};
   bool are_named = false; ///< each event names its topic
@@ -51,6 +58,9 @@ public:
       return reply(error_answer(start.error()));
     const auto made
         = std::make_shared<topic_stream>(of, entry.member, accepts_events(asked), std::move(reply));
+    made->type_ = entry.reply;
+    if (entry.is_offered && of.kind().common_from > 0)
+      made->node_ = of.weak_from_this();
     if (topics.are_named)
       for (const auto& name : names)
         made->labels_.push_back(in_ascii(bytes_field("topic", name)) + ',');
@@ -102,8 +112,8 @@ private:
   }
 
   [[nodiscard]] static std::string data_line(const wire::detail::description* type,
-                                             const bytes& payload) {
-    auto json = type ? json_field("payload", *type, payload.view()).value_or("") : "";
+                                             const bytes& payload, hidden_fields hidden = {}) {
+    auto json = type ? json_field("payload", *type, payload.view(), {}, hidden).value_or("") : "";
     if (json.empty())
       json = bytes_field("payload_bytes", to_base64(payload.text()));
     return "data: {" + in_ascii(json) + "}\n\n";
@@ -154,16 +164,30 @@ private:
     // Some readers keep an id only from an event with data.
     if (batch.events->empty())
       return id_line(batch.next) + (is_browser_ ? "event: progress\ndata:\n\n" : "\n");
+    const auto hidden = pending_fields();
     std::string text;
     for (std::size_t i = 0; i < batch.events->size(); ++i) {
       const auto start = text.size();
-      text += (*batch.events)[i]->text;
+      const auto& one = *(*batch.events)[i];
+      text += hidden ? id_line({one.number, batch.next.cluster})
+                           + data_line(type_.get(), one.payload, *hidden)
+                     : one.text;
       if (!labels_.empty())
         text.insert(text.find('{', start) + 1, labels_[batch.places.empty() ? 0 : batch.places[i]]);
     }
     return text;
   }
 
+  /// Returns none after the switch. The texts that all streams share are then right.
+  [[nodiscard]] std::optional<hidden_fields> pending_fields() const {
+    const auto node = node_.lock();
+    if (!node || node->service_version() >= node->kind().version)
+      return std::nullopt;
+    return unused_fields(*node);
+  }
+
+  wire::detail::shared_description type_;
+  std::weak_ptr<const node_body> node_; ///< set if the stream leaves out unused fields
   understudy::detail::topic_feed feed_;
   std::vector<std::string> labels_; ///< the field `topic` for each topic, if events have it
   bool is_browser_;
