@@ -182,6 +182,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->kind = &kind;
   shared->checks = what.checks;
   shared->accepts_types = options.accept_types;
+  wire::detail::skipped_layers_log = log_to_stderr;
   status_notes first; // g++ 12 warns wrongly about an initializer here
   first.begun = system.clock().now();
   first.name = self.name;
@@ -337,6 +338,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   shared->detaches = threads.detaches();
   shared->replies = std::make_unique<detail::side_thread>(system);
   shared->kind = machine.kind;
+  wire::detail::skipped_layers_log = log_to_stderr;
   shared->accepts_types = options.accept_types;
   node_actors all{system, shared, {}};
   std::vector<member_id> ids;

@@ -18,6 +18,7 @@
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -68,9 +69,14 @@ using value_copier
 /// Writes the map of the added fields of `value`, unless it has none.
 UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions);
 
-/// Reads `value` from `data`, whose last `layers_bytes` are the map. Throws `malformed`.
+/// Takes one warning about skipped layers, and is then cleared. The start of a node or client sets
+/// it.
+inline std::atomic<void (*)(std::string_view)> skipped_layers_log = nullptr;
+
+/// Reads `value` from `data`, whose last `layers_bytes` are the map. Throws `malformed`. It warns
+/// of skipped layers if `what` names the value.
 UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size_t layers_bytes,
-                                      value_reader value);
+                                      value_reader value, std::string_view what = {});
 
 /// See `oldest_version_for`.
 [[nodiscard]] UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy);
@@ -164,7 +170,7 @@ template <codable T>
     // The first pass has found where the layers begin. The second pass reads them too.
     result.emplace();
     detail::read_with_layers(data, archive.take(archive.left()).size(),
-                             detail::value_reader{std::addressof(*result)});
+                             detail::value_reader{std::addressof(*result)}, what);
   });
   if (!done)
     return detail::unreadable(data, std::move(done.error()));

@@ -12,6 +12,7 @@
 #include <map>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace understudy::wire::detail {
@@ -56,6 +57,14 @@ public:
     return &layer;
   }
 
+  /// Returns the version of a layer that was not read, or 0.
+  [[nodiscard]] std::uint32_t first_skipped() const {
+    for (const auto& one : all_)
+      if (!archives_.contains(one.first))
+        return one.first;
+    return 0;
+  }
+
   /// Throws if a layer was read only in part.
   void finish() const {
     for (const auto& [version, layer] : archives_)
@@ -83,7 +92,7 @@ UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_
 }
 
 UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size_t layers_bytes,
-                                      value_reader value) {
+                                      value_reader value, std::string_view what) {
   layer_map all;
   if (layers_bytes > 0
       && (!decode_into(data.last(layers_bytes), "layers", all) || all.empty()
@@ -94,6 +103,10 @@ UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size
   first.select({.used = 1}, &added);
   value(first);
   added.finish();
+  if (const auto skipped = added.first_skipped(); skipped > 0 && !what.empty())
+    if (const auto log = skipped_layers_log.exchange(nullptr))
+      log("understudy: a " + std::string{what} + " has fields of version " + std::to_string(skipped)
+          + ", which this build skips. Writing the value back erases them, so update this program");
 }
 
 UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> data, failure&& why) {
