@@ -10,6 +10,7 @@
 //   swapped   is build 1 with two swapped fields in a kind
 //   hostless  has the kinds of `swapped`, and runs no host
 //   strict    is build 1 with a lower limit in `apply`
+//   strict2   is build 2 with that limit
 //   separate  has version 2 of the state machine, and version 4 of its fields and kinds
 //   common    follows `separate` with `service_version`, and adds a field
 //   coupons1  has only a kind, without a combined machine
@@ -46,7 +47,7 @@ struct office {
 
   bool apply(const reserve& what) {
     ++requests;
-    return what.count <= (build_name() == "strict" ? 4 : 6);
+    return what.count <= (build_name().starts_with("strict") ? 4 : 6);
   }
 
   int requests = 0;
@@ -72,9 +73,14 @@ template <class Ticket> struct with {
     std::string user;
   };
 
+  struct look {
+    using reply = Ticket;
+  };
+
   template <class... Messages> struct seat {
     static constexpr std::string_view kind_name = "seat";
     using messages = us::commands<buy, Messages...>;
+    using queries = us::queries<look>;
 
     Ticket handle(const buy& what, const st::named<seat>& me) {
       held.user = what.user;
@@ -88,6 +94,7 @@ template <class Ticket> struct with {
       return held;
     }
     std::string handle(show) { return held.user; }
+    [[nodiscard]] Ticket query(look) const { return held; }
 
     Ticket held;
   };
@@ -181,7 +188,8 @@ UNDERSTUDY_MESSAGES_OF(ticket_messages, v1::shop, v2::shop, v3::shop, v4::shop, 
                        common::seat, v1::coupon, swapped::coupon)
 
 template <class Shop, class... Kinds> int run(int argc, char** argv) {
-  return us::run_actors<Shop, Kinds...>(argc, argv, {.offers = {"seat/buy"}});
+  return us::run_actors<Shop, Kinds...>(
+      argc, argv, {.offers = {"seat/buy", "seat/look", "sold.get", "sold.put", "/topics/*"}});
 }
 
 int run_without_host(int argc, char** argv) {
@@ -204,6 +212,7 @@ int main(int argc, char** argv) {
       {"swapped", run<v1::shop, v1::seat, swapped::coupon>},
       {"hostless", run_without_host},
       {"strict", run<v1::shop, v1::seat, v1::coupon>},
+      {"strict2", run<v2::shop, v2::seat, v1::coupon>},
       {"separate", run<separate::shop, separate::seat>},
       {"common", run<common::shop, common::seat>},
       {"coupons1", run_coupons<1>},

@@ -700,6 +700,35 @@ TEST_CASE_FIXTURE(fixture, "finish-update takes no step while a member reports a
   CHECK(text.str().find("bob reports: its host is refused") != std::string::npos);
 }
 
+TEST_CASE_FIXTURE(fixture, "finish-update lets an operator or a script stop at a changed rule") {
+  auto remark = understudy::detail::changed_replay({});
+  const auto switches = [&](std::vector<const char*> flags, std::optional<bool> answer) {
+    auto status = status_of("11", "ann", "leader");
+    status["ready"] = true;
+    status["update_steps"] = {"use-version 2"};
+    status["members"][1]["report"] = {{"remarks", {remark}}};
+    nodes.answers["a:1 GET /admin/status"]
+        = {.status = 200, .body = status, .bytes = status.dump()};
+    nodes.asked.clear();
+    flags.insert(flags.begin(), {"--admin", "a:1", "finish-update"});
+    const auto line = read(flags);
+    std::ostringstream text;
+    data_client service{line.options, nodes, text};
+    const auto agrees = [&](const std::string& question) {
+      CHECK(question.starts_with("bob reports a changed rule"));
+      return answer.value();
+    };
+    // The step itself fails, because no node takes it.
+    CHECK_THROWS_AS(update_finisher(line.options, service, text, agrees).run(), command_end);
+    return nodes.asked.back() == "a:1 POST /admin/use-version";
+  };
+  CHECK(switches({}, true));
+  CHECK_FALSE(switches({}, false));
+  CHECK_FALSE(switches({"--stop-at-report"}, {}));
+  remark = "a handler sets `ticket::note`";
+  CHECK(switches({"--stop-at-report"}, {}));
+}
+
 TEST_CASE_FIXTURE(fixture, "the node with the longest history is asked first") {
   const auto keeps = [&](const std::string& at, unsigned first, unsigned last) {
     const json page{{"first", first}, {"last", last}, {"items", json::array()}};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
 #include <understudy/json/converter.hpp>
+#include <understudy/json/json_codec.hpp>
 
 #include <doctest/doctest.h>
 
@@ -147,6 +148,30 @@ TEST_CASE("a value has the oldest version with all its given fields") {
   CHECK(version_of(R"({"secret":)" + as_json(sealed{{.sku = "", .note = "set"}}) + '}')
         == "2 secret");
   CHECK(version_of(R"({"later":[{"note":""}]})") == "3 later");
+}
+
+TEST_CASE("an added field with its initial value needs no version") {
+  const auto made = bytes_from_json(described<line>(), R"({"sku":"a","note":"none"})").value();
+  CHECK(made.version == 1);
+  CHECK(made.data == bytes_from_json(described<line>(), R"({"sku":"a"})").value().data);
+  CHECK(refusal_of<line>(R"({"note":1})").starts_with("'note' must be a string"));
+}
+
+TEST_CASE("JSON can leave out the fields of a later version, but never a value that is set") {
+  using understudy::web::detail::hidden_fields;
+  const auto shown = [](const line& value, std::uint32_t stored, hidden_fields hidden) {
+    const auto data = wire::encode_layered(value, {.used = stored});
+    return json_field("v", described<line>(), data.view(), {}, hidden).value();
+  };
+  const std::string older = R"("v":{"sku":"a","count":1})";
+  const std::string newer = R"("v":{"sku":"a","count":1,"note":"none"})";
+  CHECK(shown({"a"}, 1, {.if_absent = true}) == older);
+  CHECK(shown({"a"}, 2, {.if_absent = true}) == newer);
+  CHECK(shown({"a"}, 2, {.after = 1}) == older);
+  CHECK(shown({"a"}, 2, {.after = 2}) == newer);
+  CHECK(shown({"a", 1, "\xff"}, 2, {.after = 1}).ends_with(R"("note_base64":"/w=="})"));
+  CHECK(understudy::encode_json(std::vector<line>{{"a"}}, understudy::json_form::readable, 1)
+        == R"([{"sku":"a","count":1}])");
 }
 
 TEST_CASE("an error names the path of its value") {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 namespace one_version_test {
@@ -81,6 +82,15 @@ struct seat {
   pass now;
   std::set<pass> sold;
   int received = 0;
+};
+
+struct labeled {
+  std::unordered_set<int> labels;
+  using added = added_fields<2, &labeled::labels>;
+};
+struct desk {
+  static constexpr std::string_view kind_name = "desk";
+  using messages = commands<labeled>;
 };
 
 struct theater : combined<theater, seats, books> {
@@ -209,6 +219,15 @@ TEST_CASE("a transaction whose reset would merge two keys stops, because an old 
     port->use_version(2);
     CHECK(apply());
   }
+}
+
+TEST_CASE("a letter whose unordered field is reset counts as the letter of an old build") {
+  const auto before = wire::detail::kept_writes();
+  understudy::detail::fields_of_transaction = 1;
+  const auto made = letter_to<desk>("a", labeled{{1, 2}});
+  understudy::detail::fields_of_transaction = understudy::detail::any_fields;
+  CHECK(made.body.version == 1);
+  CHECK(wire::detail::kept_writes() == before);
 }
 
 TEST_CASE("a transaction can send a new field before a host has raised the kinds") {

@@ -7,6 +7,7 @@
 #include <understudy/structures/combined.hpp>
 
 #include <cstdint>
+#include <set>
 #include <variant>
 #include <vector>
 
@@ -44,6 +45,26 @@ template <std::uint32_t Mark> struct marked : none {
     int price = 0;
     std::int64_t cents = 0;
     using added = understudy::added_fields<Mark, &item::cents>;
+  };
+};
+struct keyed : none {
+  struct payment {
+    struct key {
+      int year = 0;
+      int month = 0;
+      using added = understudy::added_fields<2, &key::month>;
+      friend auto operator<=>(const key&, const key&) = default;
+    };
+    std::set<key> all;
+  };
+};
+struct plain_key : none {
+  struct payment {
+    struct key {
+      int year = 0;
+      friend auto operator<=>(const key&, const key&) = default;
+    };
+    std::set<key> all;
   };
 };
 struct unmarked : none {

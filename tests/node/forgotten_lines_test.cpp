@@ -16,6 +16,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <utility>
 #include <vector>
 
 UNDERSTUDY_MESSAGES_OF(forgotten_lines_messages, edits::shop<understudy::version_table<>>)
@@ -96,7 +97,7 @@ const std::vector<row> with_one_version{
     {port<shop<second, till<alternative>>>, reported, "`card` is new"},
     {port<shop<second, till<inserted>>>, refused, "the value `plain` has another number"},
     {port<with_extra<us::service_version<2, us::adds_member<2, extra>>>>, works},
-    {port<with_extra<second>>, refused, "adds_member"},
+    {port<with_extra<second>>, refused, "adds_member<2, extra>"},
     {port<renamed<second>>, refused, "renamed"},
 };
 
@@ -106,7 +107,8 @@ struct scene {
     options.log = {};
     options.on_event = [this](const us::node_event& what) {
       using enum us::node_event::kind;
-      if (const std::lock_guard lock{mutex}; what.what == types_doubtful || what.what == diverged)
+      if (const std::lock_guard lock{mutex};
+          what.what == types_doubtful || what.what == diverged || what.what == snapshot_warning)
         warnings += what.detail;
       has_warned.notify_all();
     };
@@ -122,12 +124,31 @@ struct scene {
     return running.back();
   }
 
-  us::expected<us::node<old_shop>> restart(build with) {
+  us::expected<us::node<old_shop>> restart(build with, us::node_options options = {}) {
     for (const auto& one : std::exchange(running, {})) {
       one.stop();
       one.ended().wait();
     }
-    return start(with, {.name = "a", .found = true, .directory = files.make("a")});
+    options.name = "a";
+    options.found = true;
+    options.directory = files.make("a");
+    return start(with, std::move(options));
+  }
+
+  bool warns(const std::string& text) {
+    std::unique_lock lock{mutex};
+    return has_warned.wait_for(lock, patience,
+                               [&] { return warnings.find(text) != std::string::npos; });
+  }
+
+  std::string take_warnings() {
+    const std::lock_guard lock{mutex};
+    return std::exchange(warnings, {});
+  }
+
+  static void await_version(const us::node<old_shop>& at, std::uint32_t version) {
+    REQUIRE(at.wait_until(
+        [&](const auto& is) { return is.members.at(0).machine_version == version; }, patience));
   }
 
   static int buy_at(const us::expected<us::node<old_shop>>& at) {
@@ -143,29 +164,34 @@ struct scene {
     REQUIRE(started.has_value() == (edit.result != refused));
     if (!started)
       CHECK(started.error().detail.find(edit.text) != std::string::npos);
-    if (std::unique_lock lock{mutex}; edit.result == reported)
-      CHECK(has_warned.wait_for(lock, patience,
-                                [&] { return warnings.find(edit.text) != std::string::npos; }));
-    if (edit.result == works) {
-      REQUIRE(started->snapshot_now().get());
-      const std::lock_guard lock{mutex};
-      CHECK(warnings == "");
-    }
-    CHECK(buy_at(restart(old)) == 3);
-    CHECK(running.back().status().divergences.empty());
+    if (edit.result == reported)
+      CHECK(warns(edit.text));
+    // Only a changed rule replies with another number, and the rollback reports that too.
+    const bool keeps_rule = !started || buy_at(started) == 3;
     if (edit.result == works)
-      finish(edit);
+      CHECK(take_warnings() == "");
+    CHECK(buy_at(restart(old)) == (started ? 4 : 3));
+    if (!keeps_rule)
+      return;
+    CHECK(running.back().status().divergences.empty());
+    if (edit.result != works)
+      return;
+    REQUIRE(restart(edit.make).value().snapshot_now().get());
+    CHECK(buy_at(restart(old)) == 5); // from the snapshot of the new build
+    finish(edit);
   }
 
   void finish(const row& edit) {
     const auto node = restart(edit.make).value();
     const auto version = edit.make()->kind().version;
-    REQUIRE(node.wait_until(
-        [&](const auto& is) { return is.members.at(0).machine_version == version; }, patience));
+    await_version(node, version);
+    CHECK(buy_at(node) == 6);
     REQUIRE(node.use_machine_version(version).get());
-    CHECK(buy_at(node) == 3 + edit.step);
-    REQUIRE(node.snapshot_now().get());
-    CHECK(buy_at(restart(edit.make)) == 3 + 2 * edit.step);
+    CHECK(buy_at(node) == 6 + edit.step);
+    CHECK(buy_at(restart(edit.make)) == 6 + 2 * edit.step); // replays the switch
+    CHECK(running.back().status().divergences.empty());
+    REQUIRE(running.back().snapshot_now().get());
+    CHECK(buy_at(restart(edit.make)) == 6 + 3 * edit.step);
   }
 
   test_support::scratch files;
@@ -211,10 +237,63 @@ TEST_CASE_FIXTURE(scene, "a member without its row reaches neither the log nor a
   CHECK_FALSE(passes(us::to_member<extra>(buy{})));
 }
 
+TEST_CASE_FIXTURE(scene, "a new version with a member without its row neither starts nor enters") {
+  buy_at(restart(port<shop<first>>));
+  const auto grown = port<with_extra<second>>;
+  const auto body = us::start_node(
+      system, {.name = "b", .seeds = {running.back()}, .log = {}},
+      {grown(), us::machine_handlers<old_shop>, us::spawn_keeper<us::machine_keeper<old_shop>>});
+  const auto is_refused = [](const us::node_status& is) {
+    return is.obstacle.detail.find("`adds_member<2, extra>`") != std::string::npos;
+  };
+  CHECK(running.emplace_back(body.value()).wait_until(is_refused, patience));
+  CHECK(restart(grown).error().detail.find("`adds_member<2, extra>`") != std::string::npos);
+  CHECK(buy_at(restart(grown, {.accept_types = true})) == 2);
+}
+
+TEST_CASE_FIXTURE(scene, "a changed rule puts snapshots off, so that the old build can return") {
+  const auto changed = port<shop<second, till<rule<1>>>>;
+  us::node_options options;
+  options.core.snapshot_after_bytes = 1'000;
+  options.core.log_bytes_max = 100'000;
+  for (restart(port<shop<first>>).value(); buy_at(running.back()) < 40;) {
+  }
+  REQUIRE(restart(changed, options));
+  REQUIRE(warns("with other replies"));
+  for (int i = 0; i < 40; ++i)
+    buy_at(running.back());
+  CHECK(running.back().status().measures.snapshots() == 0);
+  SUBCASE("while the log has space") {
+    CHECK(buy_at(restart(port<shop<first>>)) == 81);
+  }
+  SUBCASE("until an operator asks for one") {
+    CHECK(running.back().snapshot_now().get());
+    CHECK(warns("makes the changed replies final"));
+  }
+  SUBCASE("until the log is full, and refuses no command") {
+    while (running.back().status().measures.snapshots() < 2)
+      buy_at(running.back());
+    CHECK(warns("makes the changed replies final"));
+  }
+}
+
+TEST_CASE_FIXTURE(scene, "an added field in a key gives a warning, but only before the switch") {
+  const auto with_key = port<shop<second, till<keyed>>>;
+  REQUIRE(restart(port<shop<first, till<plain_key>>>));
+  await_version(restart(with_key).value(), 2);
+  CHECK(warns("`key::month` is an added field in the key"));
+  REQUIRE(running.back().use_machine_version(2).get());
+  take_warnings();
+  buy_at(restart(with_key));
+  running.back().stop().wait();
+  CHECK(take_warnings() == "");
+}
+
 TEST_CASE_FIXTURE(scene, "the status says that a version has no record") {
   const auto old = restart(port<old_shop>).value();
   const auto a = start(port<shop<second, till<command<2>>>>, {.name = "b", .seeds = {old}}).value();
-  REQUIRE(start(port<shop<second, till<rule<2>>>>, {.name = "c", .seeds = {old}}));
+  REQUIRE(start(port<shop<second, till<rule<2>>>>,
+                {.name = "c", .seeds = {old}, .accept_types = true}));
   REQUIRE(old.leave().get());
   REQUIRE(a.use_machine_version(2).get());
   const auto now = a.wait_until([](const auto& is) { return !is.remarks.empty(); }, patience);

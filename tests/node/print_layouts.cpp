@@ -9,6 +9,8 @@
 #include <iostream>
 
 int main() {
-  for (const auto& one : builds::table)
-    std::cout << understudy::wire::detail::types_of(*one.make()).layout_in(2).digest << '\n';
+  for (const auto& one : builds::table) {
+    const auto types = understudy::wire::detail::types_of(*one.make());
+    std::cout << types.layout_in(2).digest << ' ' << types.digest_in(2) << '\n';
+  }
 }

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -397,6 +398,47 @@ TEST_CASE("a snapshot that another one overtakes on its way to the disk is let g
   b.staged();
   CHECK(b.state.image == other);
   CHECK(b.state.log.base().index == log_index{500});
+}
+
+TEST_CASE("a snapshot that the replica puts off is no failure, and waits for its cause") {
+  auto options = often();
+  options.log_bytes_max = 200 * 64;
+  bench b{options};
+  const auto request = [&]() -> std::optional<bool> {
+    outbox out;
+    b.rule.consider(b.state, b.now, out);
+    for (const auto& one : out.notices)
+      if (const auto* asked = one.as<take_snapshot>())
+        return asked->can_wait;
+    return std::nullopt;
+  };
+  const auto put_off = [&](std::uint64_t until) {
+    outbox out;
+    b.rule.on(not_written{.waits_for = {until}}, b.state, b.now, out);
+    CHECK(out.notices.empty());
+  };
+  REQUIRE(request() == true);
+  put_off(110);
+  b.grow_to(109);
+  CHECK(request() == std::nullopt);
+  b.grow_to(110);
+  REQUIRE(request() == true);
+  put_off(UINT64_MAX);
+  b.grow_to(190);
+  b.now += 1h;
+  CHECK(request() == std::nullopt);
+  SUBCASE("which an operator ends") {
+    b.rule.order({1});
+  }
+  SUBCASE("which the limit of the log ends") {
+    b.grow_to(200);
+  }
+  CHECK(request() == false);
+  CHECK_FALSE(b.state.log_is_full);
+  b.taken();
+  b.store_all();
+  b.grow_to(260);
+  CHECK(request() == true);
 }
 
 } // namespace compaction_test

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/replica/reply_sums.hpp>
+#include <understudy/structures/before_switch.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/request.hpp>
 
 #include <doctest/doctest.h>
 
 #include <cstdint>
+#include <functional>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -16,6 +19,23 @@ using found = std::vector<divergence>;
 
 namespace {
 
+struct labeled {
+  int seat = 0;
+  std::unordered_map<int, int> labels = {{1, 1}, {2, 2}};
+  using added = added_fields<2, &labeled::labels>;
+};
+
+/// Does what a transaction does with an added field before the switch.
+void reset_labels() {
+  labeled older;
+  REQUIRE(detail::reset_request(1, labeled{1, {{3, 3}, {4, 4}}}, older));
+  static_cast<void>(wire::encode_request(0, older, 2));
+}
+
+void encode_labels() {
+  static_cast<void>(wire::encode(labeled{}.labels));
+}
+
 struct directory {
   /// Starts at the snapshot `from`, applies one entry for each reply, and stops.
   template <class Reply = int>
@@ -25,6 +45,7 @@ struct directory {
     found all;
     for (const auto& one : replies) {
       sums.begin_entry();
+      in_apply();
       sums.add(wire::encode(one));
       if (const auto difference = sums.end_entry({++from}))
         all.push_back(*difference);
@@ -36,6 +57,7 @@ struct directory {
   }
 
   std::vector<digest_sum> marks;
+  std::function<void()> in_apply = [] {};
 };
 
 } // namespace
@@ -67,6 +89,45 @@ TEST_CASE_FIXTURE(directory, "only an unordered container may change its order")
 
   run<std::pair<int, int>>(1, {{4, 0}});
   CHECK(run<std::pair<int, int>>(1, {{0, 4}}).size() == 1);
+}
+
+TEST_CASE_FIXTURE(directory, "an added unordered field changes no sum before the switch") {
+  run(0, {1, 2});
+  in_apply = reset_labels;
+  CHECK(run(0, {1, 2, 3}).empty());
+  CHECK(run(0, {1, 2, 4}).size() == 1);
+  in_apply = [] {};
+  CHECK(run(0, {1, 2, 3}).empty());
+}
+
+TEST_CASE_FIXTURE(directory, "a build may encode a further unordered container") {
+  run(0, {1, 2});
+  in_apply = encode_labels;
+  CHECK(run(0, {1, 2}).empty());
+  CHECK(run(0, {1, 3}).size() == 1);
+}
+
+TEST_CASE_FIXTURE(directory,
+                  "the sums of release 0.8.0 hold, which counts a reset as any encoding") {
+  in_apply = encode_labels;
+  run(0, {1, 2});
+  in_apply = reset_labels;
+  CHECK(run(0, {1, 2}).empty());
+  CHECK(run(0, {1, 3}).size() == 1);
+}
+
+TEST_CASE_FIXTURE(directory, "a snapshot is in doubt during a replay, and after a changed reply") {
+  run(0, {1});
+  for (const int reply : {1, 2}) {
+    detail::reply_sums sums{marks};
+    CHECK(sums.doubted_until() == log_index{1});
+    sums.begin_entry();
+    sums.add(wire::encode(reply));
+    CHECK(sums.end_entry({1}).has_value() == (reply == 2));
+    CHECK(sums.doubted_until() == log_index{reply == 2 ? UINT64_MAX : 0});
+    CHECK(sums.mark_snapshot() == (reply == 2));
+    CHECK(sums.doubted_until() == log_index{});
+  }
 }
 
 TEST_CASE_FIXTURE(directory, "the number of marks has a limit") {

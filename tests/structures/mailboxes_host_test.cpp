@@ -355,4 +355,84 @@ TEST_CASE_FIXTURE(hosting,
   CHECK(actors.at("k/b")->open->salt != 0);
 }
 
+/// A host of version 1 has run, and the next host has version 1,000.
+struct updating : hosting {
+  updating() {
+    terms.version = 1'000;
+    terms.common_from = 1;
+    SUBCASE("on a node") {}
+    SUBCASE("on a client") {
+      is_on_client = true;
+    }
+  }
+
+  void end_old_host() { apply(mail::leave{{2}}); }
+
+  /// Returns the version in which the next message runs.
+  std::uint32_t next_version() {
+    for (const auto before = handled.size(); handled.size() == before;)
+      post("k/" + std::to_string(++names));
+    return actors.at(handled.back())->version;
+  }
+
+  structures::fencing_token old_host = apply(mail::join{{2}, 1h, 1});
+  int names = 0;
+};
+
+TEST_CASE_FIXTURE(updating, "the message in the entry after a switch runs in the new version") {
+  end_old_host();
+  start_host();
+  CHECK(next_version() == 1);
+  for (const auto next : {2U, 700U, 1'000U}) {
+    used = next;
+    CHECK(next_version() == next);
+    CHECK(usage().version == next);
+  }
+}
+
+TEST_CASE_FIXTURE(updating, "a host that starts after the switch raises the kinds first") {
+  end_old_host();
+  used = 1'000;
+  apply(mail::letter{"k/a"});
+  start_host();
+  CHECK(actors.at("k/a")->version == 1'000);
+}
+
+TEST_CASE_FIXTURE(updating, "no handler begins while the raise is open or has to be repeated") {
+  end_old_host();
+  start_host();
+  used = 2;
+  gate_error = errc::no_leader;
+  gate = [](const command&) { return false; };
+  post("k/a");
+  run(1s);
+  CHECK(handled.empty());
+  gate = [](const command&) { return true; };
+  run(1s);
+  CHECK(actors.at("k/a")->version == 2);
+}
+
+TEST_CASE_FIXTURE(updating, "an older host delays no message, and its end is followed by a raise") {
+  start_host();
+  const auto slots = machine.query(mail::take{old_host}).slots;
+  apply(mail::hand_over{old_host, {slots.at(mail::slot_of("k/1")).token}, true});
+  used = 2;
+  CHECK(next_version() == 1);
+  const auto before = now.index;
+  run(1s);
+  CHECK(now.index == before.next()); // only the tick
+  end_old_host();
+  CHECK(next_version() == 2);
+}
+
+TEST_CASE_FIXTURE(updating, "the kinds keep their own count until the first common version") {
+  end_old_host();
+  terms.common_from = 5;
+  start_host();
+  used = 4;
+  CHECK(next_version() == 1);
+  used = 5;
+  CHECK(next_version() == 5);
+}
+
 } // namespace mailboxes_host_test

@@ -37,8 +37,9 @@ class DurableService:
         self.test.assertEqual(self.node.process.wait(), 0)
         self.start(**how)
 
-    def try_ctl(self, *words: str) -> tuple[int, str]:
-        return run(sys.argv[2], '--admin', self.node.admin_url.removeprefix('http://'), *words)
+    def try_ctl(self, *words: str, **how: Any) -> tuple[int, str]:
+        address = self.node.admin_url.removeprefix('http://')
+        return run(sys.argv[2], '--admin', address, *words, **how)
 
     def ctl(self, *words: str) -> str:
         status, output = self.try_ctl(*words)

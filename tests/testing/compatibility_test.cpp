@@ -233,4 +233,32 @@ TEST_CASE("a layout shows the fields of a type with a cereal class version") {
         == "{class version 0, {class version 3, i32, bool}}");
 }
 
+struct month {
+  int year = 0;
+  int number = 0;
+  using added = added_fields<2, &month::number>;
+  friend auto operator<=>(const month&, const month&) = default;
+};
+template <std::uint32_t Version, class Key> struct report {
+  static constexpr std::string_view service_name = "report";
+  using versions = service_version<Version>;
+  using commands = understudy::commands<clear>;
+  int apply(const clear&) { return 0; }
+  std::map<Key, int> sums;
+};
+struct budget {
+  static constexpr std::string_view kind_name = "budget";
+  using messages = commands<clear>;
+  std::map<month, int> sums;
+};
+
+TEST_CASE("an added field in a key gives a warning, until a later version is recorded") {
+  const test_support::scratch disk;
+  const auto warnings = check_compatibility<report<2, month>>(disk.path("a")).value().warnings;
+  REQUIRE(warnings.size() == 1);
+  CHECK(warnings[0].starts_with("`month::number` is an added field in the key"));
+  CHECK(check_compatibility<report<3, month>>(disk.path("a")).value().warnings.empty());
+  CHECK(check_compatibility<report<2, int>, budget>(disk.path("b")).value().warnings == warnings);
+}
+
 } // namespace compatibility_test

@@ -33,6 +33,19 @@ struct further_grade : builds::first {
   };
 };
 
+struct marked_with_query : builds::marked_field {
+  using queries = understudy::queries<builds::total>;
+};
+struct other_draft : builds::marked_field {
+  struct item {
+    int count = 0;
+    int price = 0;
+    int rebate = 0;
+    builds::grade level = {};
+    using added = added_fields<2, &item::rebate>;
+  };
+};
+
 /// Three durable nodes, which begin with the build `Old`.
 template <class Old> class update : public testing::simulation<builds::shop<builds::first>> {
 public:
@@ -59,6 +72,13 @@ public:
     REQUIRE(run_until([&] { return answer(id).has_value(); }, 60s));
     const auto got = encoded_result(id);
     return got ? errc::none : got.error().code;
+  }
+
+  /// Requests version 2, and returns true if the cluster then uses it.
+  bool switches() {
+    give_order(all[0], use_machine_version{2});
+    run_for(3s);
+    return cluster().look(leader()).committed.content->machine_version == 2;
   }
 
   template <class Build> [[nodiscard]] bool has_recorded() {
@@ -105,6 +125,31 @@ TEST_CASE("members that differ only in their queries agree on a record") {
   run.restart_with<builds::first>(run.all[1]);
   run.restart_with<builds::first>(run.all[2]);
   CHECK(run.has_recorded<builds::first>());
+}
+
+TEST_CASE("the switch waits until all members have the same draft, apart from their queries") {
+  for (std::uint64_t seed = 0; seed < 6; ++seed) {
+    CAPTURE(seed);
+    update<builds::first> run{seed};
+    const auto odd = run.all[seed % 3];
+    for (const auto node : run.all)
+      node == odd ? run.restart_with<other_draft>(node)
+                  : run.restart_with<builds::marked_field>(node);
+    CHECK_FALSE(run.switches());
+    run.restart_with<builds::marked_field>(run.all[(seed + 1) % 3]);
+    CHECK_FALSE(run.switches());
+    run.restart_with<marked_with_query>(odd);
+    CHECK(run.switches());
+  }
+}
+
+TEST_CASE("a member withdraws its draft after a rollback, and drafts delay no command") {
+  update<builds::first> run{1};
+  run.restart_with<other_draft>(run.all[1]);
+  CHECK(run.cluster().look(run.leader()).committed.content->layout_votes.size() == 1);
+  CHECK(run.sell() == errc::none);
+  run.restart_with<builds::first>(run.all[1]);
+  CHECK(run.cluster().look(run.leader()).committed.content->layout_votes.empty());
 }
 
 TEST_CASE("nodes that found a cluster together record a layout only once all of them agree") {

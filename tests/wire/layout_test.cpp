@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/containers/cow_map.hpp>
+#include <understudy/containers/cow_set.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/layout.hpp>
 #include <understudy/wire/layout_comparison.hpp>
@@ -8,8 +10,10 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <variant>
@@ -33,6 +37,10 @@ template <class Before, class Now>
 bool is_refused(const std::string& reason = "", std::uint32_t known = 2) {
   const auto found = build<Now>().check(build<Before>().record_in(2), known);
   return !found && found.error().detail.find(reason) != std::string::npos;
+}
+
+template <class T> std::vector<std::string> key_warnings(std::uint32_t version = 1) {
+  return build<T>().marked_keys(version);
 }
 
 struct deposit {
@@ -127,6 +135,28 @@ struct with_array {
   template <class Archive> void serialize(Archive& archive) { archive(id); }
 };
 
+struct marked_key {
+  int year = 0;
+  int month = 0;
+  using added = added_fields<2, &marked_key::month>;
+  friend auto operator<=>(const marked_key&, const marked_key&) = default;
+};
+struct added_set {
+  int count = 0;
+  std::set<marked_key> all;
+  using added = added_fields<2, &added_set::all>;
+};
+template <class Scope> struct scoped {
+  struct tip {
+    int cents = 0;
+  };
+};
+struct renamed {
+  struct tip {
+    int rebate = 0;
+  };
+};
+
 using second_version = versioned<true, 2>;
 
 } // namespace
@@ -210,6 +240,27 @@ TEST_CASE("an older build may lack exactly the fields of later versions") {
 TEST_CASE("a save that may follow a pointer runs only for values that the state really has") {
   CHECK_FALSE(is_refused<ledger<shared_text>, ledger<std::string>>());
   CHECK(is_refused<ledger<first::color>, ledger<second::color>>());
+}
+
+TEST_CASE("an added field gives a warning only in a unique key that the version in use has") {
+  CHECK(key_warnings<std::set<marked_key>>().at(0).starts_with("`marked_key::month` is"));
+  CHECK(key_warnings<std::map<std::pair<int, marked_key>, int>>().size() == 1);
+  CHECK(key_warnings<std::map<int, std::set<marked_key>>>().size() == 1);
+  CHECK(key_warnings<cow_set<marked_key>>().size() == 1);
+  CHECK(key_warnings<cow_map<marked_key, int>>().size() == 1);
+  CHECK(key_warnings<std::set<marked_key>>(2).empty());
+  CHECK(key_warnings<std::map<int, marked_key>>().empty());
+  CHECK(key_warnings<std::vector<marked_key>>().empty());
+  CHECK(key_warnings<std::multiset<marked_key>>().empty());
+  CHECK(key_warnings<added_set>().empty());
+}
+
+TEST_CASE("the digest of a draft has the names of fields, and only the scopes that matter") {
+  const auto own = build<std::variant<scoped<int>::tip>>().digest_in(2);
+  CHECK(own == build<std::variant<scoped<char>::tip>>().digest_in(2));
+  CHECK(own != build<std::variant<renamed::tip>>().digest_in(2));
+  CHECK(build<std::variant<deposit::request, withdraw::request>>().digest_in(2)
+        != build<std::variant<withdraw::request, deposit::request>>().digest_in(2));
 }
 
 TEST_CASE("a layout keeps its bytes, because clusters store them") {

@@ -165,4 +165,17 @@ TEST_CASE("a field beyond the version of its state machine is an error") {
                     "a field is added_in<3>, but machine_version is 2: raise it");
 }
 
+TEST_CASE("a reader that skips a field warns once") {
+  static std::vector<std::string> lines;
+  wire::detail::skipped_layers_log = [](std::string_view line) { lines.emplace_back(line); };
+  const auto data = wire::encode_layered(part<3>{});
+  CHECK(wire::decode_layered<part<3>>(data.view(), "reply"));
+  CHECK(wire::decode_layered<part<3>>(wire::encode_layered(part<2>{}).view(), "reply"));
+  CHECK(lines.empty());
+  CHECK(wire::decode_layered<part<2>>(data.view(), "reply"));
+  CHECK(wire::decode_layered<part<1>>(data.view(), "reply"));
+  REQUIRE(lines.size() == 1);
+  CHECK(lines[0].starts_with("understudy: a reply has fields of version 3"));
+}
+
 } // namespace versioned_test

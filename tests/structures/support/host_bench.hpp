@@ -40,7 +40,8 @@ public:
     actor& operator=(const actor&) = delete;
     ~actor() override { bench.actors.erase(start.name); }
 
-    void handle(const mail::timed_work& what, std::uint32_t) override {
+    void handle(const mail::timed_work& what, std::uint32_t in_use) override {
+      version = in_use;
       open = what;
       began = bench.has_threads ? std::optional{bench.time()} : std::nullopt;
       bench.handled.push_back(start.name);
@@ -65,6 +66,7 @@ public:
     interval on_thread{0};
     bool has_thread = false;
     bool stops = false;
+    std::uint32_t version = 0; ///< of the kinds, for the open message
   };
 
   struct open_call {
@@ -82,7 +84,7 @@ public:
 
   void start_host(std::uint32_t format = 2) {
     use_version(format);
-    host.emplace(*this, apply(mail::join{{1}, terms.lease}), terms);
+    host.emplace(*this, apply(mail::join{{1}, terms.lease, terms.version}), terms);
     run();
   }
 
@@ -144,6 +146,7 @@ public:
     return std::make_unique<actor>(*this, what);
   }
   void warn(const std::string& line) override { warnings.push_back(line); }
+  [[nodiscard]] std::uint32_t cluster_version() const override { return is_on_client ? 0 : used; }
   void probe_threads() override { is_probed = true; }
   [[nodiscard]] structures::detail::lease_state lease() const override { return own_lease; }
   void record(const mail::timed_work&, const structures::detail::attempt_record& what) override {
@@ -176,6 +179,8 @@ public:
   errc gate_error = errc::rejected;
   bool is_stalled = false;    ///< no query gets a reply
   bool holds_answers = false; ///< only the queries of the sender get no reply
+  bool is_on_client = false;
+  std::uint32_t used = 1; ///< the version of the service
   int pool_places = 0;
   int oversized = 0; ///< commands
   std::optional<unfitness> unfit;
@@ -191,7 +196,7 @@ private:
       const auto newest = encode_query<structures::mailboxes>(mail::take_full{}).text().front();
       if (lacks_take_full && asked->body.text().front() == newest)
         return fail(errc::undecodable, "from the test");
-      return answer_query(machine, asked->body, {now.index, now.stamp}).map(as_reply);
+      return answer_query(machine, asked->body, {now.index, now.stamp}, used).map(as_reply);
     }
     const auto& body = std::get<command>(what).body;
     if (body.size() > std::size_t{1} << 20) {
