@@ -115,6 +115,44 @@ struct shop : understudy::combined<shop, sold> {
   using versions = understudy::service_version<2>; // was 1
 };
 
+struct holder {
+  std::string name;
+  std::string title;
+  using added = understudy::added_fields<2, &holder::title>;
+
+  template <class Self> void take_title(const Self& me) {
+    if (me.version() >= 2 && name.starts_with("Dr. ")) {
+      title = "Dr.";
+      name.erase(0, 4);
+    }
+  }
+};
+
+struct office {
+  struct sell {
+    using reply = int;
+  };
+  using versions = understudy::service_version<2>;
+  using commands = understudy::commands<sell>;
+
+  void use_version(std::uint32_t next) { version = next; }
+  int apply(sell) {
+    if (version >= 2 && sold_today >= 100)
+      understudy::refuse("today's tickets are sold out");
+    ++sold_today;
+    return ++sold_ever;
+  }
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(sold_ever, understudy::added_in<2>(sold_today), understudy::not_stored(version));
+  }
+
+  int sold_ever = 0;
+  int sold_today = 0;
+  std::uint32_t version = 1;
+};
+static_assert(understudy::state_machine<office>);
+
 struct account {
   std::int32_t cents = 0;
   std::int64_t more_cents = 0;
