@@ -129,7 +129,7 @@ TEST_CASE("C4: a command that could not finish in time is refused before it is s
 }
 
 TEST_CASE("a peer continues after its attempt has ended in the leader's line") {
-  leader d;
+  leader d{{.calls = {.queue_bytes_max = 1}}}; // one command at a time
   d.call(1, large());
   d.append(10);
   d.call(2, large());

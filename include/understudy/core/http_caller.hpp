@@ -41,6 +41,9 @@ public:
     return is_recent(last_at_, now) && now - oldest_since <= longest_ + longest_ / 8;
   }
 
+  /// Returns true if such callers would wait for this long.
+  [[nodiscard]] bool covers(interval wait) const { return wait <= longest_; }
+
 private:
   /// Callers that began together also hang up together, once in each `longest_`.
   [[nodiscard]] bool is_recent(instant at, instant now) const {

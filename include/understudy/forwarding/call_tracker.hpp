@@ -209,7 +209,7 @@ public:
       refuse_late_retries(now);
     flow_.begin_pass(now);
     const bool have_waited = is_full_ && (flow_.advances(now) || flow_.has_missed(now));
-    if (have_waited && now >= next_sweep_)
+    if (is_full_ && now >= next_sweep_)
       refuse_abandoned(now);
     line_.serve(
         flow_, now, [this] { return can_number(); },

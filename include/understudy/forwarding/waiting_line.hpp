@@ -107,7 +107,10 @@ private:
     [[nodiscard]] const place* next(const rules& by) const {
       if (places.front().is_own && !by.can_number)
         return nullptr;
-      return by.skips(places.front()) ? &places.back() : &places.front();
+      if (!by.skips(places.front()))
+        return &places.front();
+      const auto& newest = places.back(); // an idle place is better than work in vain
+      return by.patience.covers(by.now - newest.since + by.window.latency()) ? &newest : nullptr;
     }
     void pop(const rules& by, std::size_t) {
       by.skips(places.front()) ? places.pop_back() : places.pop_front();

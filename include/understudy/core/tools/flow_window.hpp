@@ -17,6 +17,7 @@
 #include <understudy/core/tools/round_spread.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -98,7 +99,7 @@ public:
     const bool is_idle = !round_ && used_.items == 0;
     if (is_idle && now > known_.measured_at + 4 * backlog) // an old delay may be over
       known_.recent = known_.before_recent = {};
-    const auto allowed = std::clamp(known_.spread.value(), backlog, backlogs_max * backlog);
+    const auto allowed = std::max(backlog, std::min(known_.spread.value(), spread_max));
     if (!round_ || (round_->open > 0 && !is_overdue(*round_, backlog, now)))
       return;
     const auto ended = *round_;
@@ -138,8 +139,10 @@ private:
   static constexpr double growth_max = 4;
   /// Number of late rounds in a row after which the delay counts as the new base.
   static constexpr int late_max = 4;
-  /// Limit of the spread's effect, because commands of uneven cost look like an uneven disk.
-  static constexpr int backlogs_max = 8;
+  /// Largest backlog for a spread, because batches and items of uneven cost look like chance.
+  static constexpr interval spread_max = std::chrono::milliseconds{600};
+  /// Multiple of the backlog after which the window no longer waits for the end of a round.
+  static constexpr int overdue_backlogs = 8;
 
   struct round {
     instant began;
@@ -170,7 +173,7 @@ private:
   /// A few items that are stuck show no speed, and neither does a round that chance can explain.
   [[nodiscard]] bool is_overdue(const round& one, interval backlog, instant now) const {
     return one.has_served && one.open > 1 + one.size.items / 4
-           && now - one.began > known_.base.value_or(backlog) + backlogs_max * backlog;
+           && now - one.began > known_.base.value_or(backlog) + overdue_backlogs * backlog;
   }
 
   [[nodiscard]] static double ratio(interval a, interval b) {
