@@ -88,7 +88,8 @@ struct way {
   std::function<std::uint64_t(const caller<site>&)> line = {};
   /// A watcher and a waiter in a line keep trying without a leader, and fail at their limit.
   interval cut_off_limit = 1h;
-  bool may_still_run = false; ///< each failure is `outcome_unknown`
+  bool may_still_run = false;          ///< each failure is `outcome_unknown`
+  std::uint64_t line_max = UINT64_MAX; ///< further waiters stay in their process
 };
 
 void wait_for_mark(const wait_terms& how, const ending& then) {
@@ -186,7 +187,7 @@ std::vector<way> all_ways() {
   };
   return {{"a watcher", wait_for_mark, set_mark, {}, 5s},
           {"a read", poll_for_mark, set_mark, {}, 10s},
-          {"a reply", wait_for_reply, ring_bell, in_mailboxes, 5s, true},
+          {"a reply", wait_for_reply, ring_bell, in_mailboxes, 5s, true, 16},
           {"a lock", wait_for_door, open_door, at_door, 5s},
           {"a job", wait_for_job, push_jobs, at_queue, 5s},
           {"a topic", wait_for_event, publish_event},
@@ -215,7 +216,7 @@ struct scene : small_cluster<site> {
       all.push_back(begin_wait(by, {system, own(), limit, stop}));
     REQUIRE(got(names.query<bell>("a", bell::has_rung{}))); // follows the reads of the waiters
     REQUIRE(test_support::eventually([&] {
-      return !by.line || by.line(own()) == before + count
+      return !by.line || by.line(own()) == before + std::min(count, by.line_max)
              || all[0].wait_for(0s) == std::future_status::ready;
     }));
     return all;
