@@ -109,6 +109,9 @@ TEST_CASE_FIXTURE(pending, "the switch is refused while two drafts conflict, and
   SUBCASE("until it has returned to an older release, which withdraws its vote") {
     now = declare(3, good).value();
   }
+  SUBCASE("until it leaves") {
+    now.members[2].status = standing::leaving;
+  }
   SUBCASE("until it is evicted") {
     now.members[2].status = standing::evicted;
   }
@@ -187,6 +190,10 @@ TEST_CASE("a member without its row is refused only if the record proves that it
   }
   SUBCASE("and not if all nodes have the member") {
     now.layout_votes = {{{1}, 0, {1, 1, 1}}, {{2}, 0, {1, 1, 1}}};
+  }
+  SUBCASE("and not because a newcomer has yet to declare it") {
+    now.layout_votes = {{{1}, 0, {1, 1, 1}}};
+    now.members[1].machine_version = 3;
   }
   CHECK(detail::check_build(grown, 3, now));
 }

@@ -117,7 +117,7 @@ namespace detail {
   return knows_enough(old, founder.id, blank.kind().version)
       .and_then([&] { return knows_protocol(old, founder); })
       .and_then([&] { return types.check_marks(); })
-      .and_then([&] { return check_build(types, blank.kind().version, old); });
+      .and_then([&] { return types.check(old.layout).map([](const auto&) {}); });
 }
 
 /// Returns a snapshot of a replica that has drafts.

@@ -68,7 +68,7 @@ namespace understudy::detail {
 [[nodiscard]] inline expected<void> check_drafts(const configuration& in, std::uint32_t version) {
   std::map<std::vector<std::uint64_t>, std::string> builds;
   for (const auto& one : in.members)
-    if (one.status != standing::evicted && one.machine_version == version) {
+    if (one.status == standing::present && one.machine_version == version) {
       auto& names = builds[drafts_of(in, one.id)];
       names += (names.empty() ? "" : ", ") + name_among(in.members, one.id);
     }
@@ -115,6 +115,20 @@ namespace understudy::detail {
   });
 }
 
+/// Returns true if a member has declared `lists` lists of commands, and no build of the version in
+/// use has fewer. A newcomer with a later version has not declared its own yet.
+[[nodiscard]] inline bool has_outgrown_record(const configuration& in, std::size_t lists) {
+  const auto recorded = recorded_commands(in);
+  bool any = false;
+  for (const auto& one : in.members) {
+    const auto counts = declared_commands(in, one, recorded);
+    if (!counts.empty() && counts.size() < lists && one.machine_version <= in.machine_version)
+      return false;
+    any = any || counts.size() >= lists;
+  }
+  return any;
+}
+
 /// Fails if a build of `version` would misread the data, or has a new member machine without its
 /// row.
 ///
@@ -128,7 +142,7 @@ namespace understudy::detail {
     return {};
   const auto recorded = recorded_commands(in).size();
   const auto names = own.members_in(in.machine_version);
-  if (recorded == 0 || recorded >= names.size() || !any_has_fewer(in, names.size()))
+  if (recorded == 0 || recorded >= names.size() || has_outgrown_record(in, names.size()))
     return {};
   std::string rows;
   for (auto i = recorded; i < names.size(); ++i)

@@ -348,7 +348,10 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   if (auto good = knows_enough(next, what.who, what.machine_version); !good)
     return tl::unexpected{good.error()};
   (*who)->protocol_version = what.protocol_version;
-  (*who)->machine_version = what.machine_version;
+  if (std::exchange((*who)->machine_version, what.machine_version) != what.machine_version)
+    std::erase_if(next.layout_votes, [&](const layout_vote& one) { // they are of the other version
+      return one.who == what.who && layout_draft::is_one(one.digest);
+    });
   if (auto good = acceptable_member(**who); !good)
     return tl::unexpected{good.error()};
   if (auto good = knows_protocol(next, **who); !good)
