@@ -163,14 +163,16 @@ void push_jobs(const wait_terms& how, std::uint64_t count) {
   CHECK(std::ranges::all_of(all, [](auto& one) { return got(std::move(one)).has_value(); }));
 }
 
-void ring_bell(const wait_terms& how, std::uint64_t) {
+void ring_bell(const wait_terms& how, std::uint64_t count) {
   const auto serve = [](caf::event_based_actor*, const named<bell>& me) {
     return me.behavior([me](bell::ring) { me.state().rung = true; });
   };
   const auto host
       = spawn_host(how.system, how.at.member<bells>(), {kind<bell>(serve)}, {.log = {}});
   REQUIRE(got(named_client{how.system, how.at.member<bells>()}.request<bell>("a", bell::ring{})));
-  REQUIRE(got(named_client{how.system, how.at.member<bells>()}.request<bell>("b", bell::ring{})));
+  const named_client names{how.system, how.at.member<bells>()};
+  for (std::uint64_t i = 0; i < count; ++i) // each follows the waiters that have left their process
+    REQUIRE(got(names.request<bell>("b", bell::ring{})));
   host.value().stop().wait();
 }
 
