@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include "support/eventually.hpp"
 #include "support/lease_messages.hpp"
 #include <support/nodes.hpp>
 
@@ -105,8 +106,7 @@ struct fixture {
   }
 
   void await_waiter() const {
-    while (lock().waiters == 0) {
-    }
+    REQUIRE(test_support::eventually([&] { return lock().waiters > 0; }));
   }
 
   void await_end(const run& of) {

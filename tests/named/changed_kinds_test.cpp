@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+#include "support/eventually.hpp"
+
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
@@ -15,6 +17,7 @@ namespace changed_kinds_test {
 using namespace understudy;
 using namespace understudy::structures;
 using namespace std::chrono_literals;
+using test_support::eventually;
 
 struct pay {
   using reply = int;
@@ -112,8 +115,8 @@ struct scene {
 
   template <class Build> void await_record(std::uint32_t version = 1) const {
     const structures::detail::kind_types of{{}, understudy::detail::outline_of_kind<bill<Build>>};
-    for (const auto wanted = of.types.record_in(version); recorded()["bill"] != wanted;) {
-    }
+    const auto wanted = of.types.record_in(version);
+    REQUIRE(eventually([&] { return recorded()["bill"] == wanted; }));
   }
 
   /// Runs one message in a build, until the cluster has its record.
@@ -177,8 +180,7 @@ TEST_CASE_FIXTURE(scene, "a mark gives a kind its version, and its removal names
 
 TEST_CASE_FIXTURE(scene, "a message of a version that is not in use leaves no record") {
   const auto host = start({with_types<first>("cart")});
-  while (!recorded().contains("cart")) {
-  }
+  REQUIRE(eventually([&] { return recorded().contains("cart"); }));
   CHECK(names.send<bill<draft>>("1", pay{}).get().error().code == errc::version_not_in_use);
   CHECK_FALSE(recorded().contains("bill"));
   host.stop().wait();
@@ -193,8 +195,8 @@ TEST_CASE_FIXTURE(scene, "a message without its since fails or waits while a hos
   for (int name = 0; name < 40; ++name) // as a transaction or a handler sends it
     REQUIRE(own.submit(letter_to<bill<longer>>(std::to_string(name), refund{})).get());
   REQUIRE(logs("this build lacks it"));
-  while (own.query(mail::list_oldest{}).get().value().items.at(0).retries < 3) {
-  }
+  REQUIRE(eventually(
+      [&] { return own.query(mail::list_oldest{}).get().value().items.at(0).retries >= 3; }));
   old.stop().wait();
   for (int name = 0; name < 40; ++name)
     CHECK(names.request<bill<longer>>(std::to_string(name), pay{}).get() == 0);

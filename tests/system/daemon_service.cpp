@@ -14,6 +14,7 @@
 #include <atomic>
 #include <chrono>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <future>
@@ -37,8 +38,10 @@ UNDERSTUDY_MESSAGES_OF(scale_messages, scale)
 namespace {
 
 void become_daemon() {
-  if (::geteuid() == 0) // other users may lock too little memory
-    ::mlockall(MCL_CURRENT | MCL_FUTURE);
+  if (std::getenv("LOCKS_MEMORY") && ::mlockall(MCL_CURRENT | MCL_FUTURE) != 0) {
+    std::perror("mlockall");
+    std::exit(1);
+  }
   ::umask(0);
   struct sigaction interrupting{}; // without SA_RESTART
   interrupting.sa_handler = [](int) {};
