@@ -522,6 +522,9 @@ TEST_CASE("a passing error is an event for a caller that asks a stream for event
   CHECK(got->get_header_value("Content-Type") == "text/event-stream");
   CHECK(got->body.starts_with("retry: 1000\nevent: failure\ndata: {\"error\":\"overloaded\""));
   CHECK(client.Get("/watch")->status == 503);
+  CHECK(client.Get("/watch", httplib::Headers{{"Accept", "application/json, text/event-stream"}})
+            ->status
+        == 503);
   CHECK(client.Get("/mine/a", events)->body.starts_with("retry: 1000\n"));
   CHECK(client.Delete("/mine/a", events)->status == 503);
   CHECK(client.Get("/watch?%", events)->status == 400);

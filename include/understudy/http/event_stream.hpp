@@ -4,7 +4,9 @@
 /// \file
 /// Responses with server-sent events, in the form that proxies and browsers need.
 
+#include <understudy/http/entity_tags.hpp>
 #include <understudy/http/http_message.hpp>
+#include <understudy/http/http_target.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -54,10 +56,27 @@ namespace detail {
   return std::nullopt;
 }
 
+/// Returns true if the caller accepts no other type. Any other caller can read an error response.
+[[nodiscard]] inline bool accepts_only_events(const http_request& asked) {
+  auto list = joined_header(asked, "Accept").value_or("");
+  std::erase_if(list, [](char c) { return c == ' ' || c == '\t'; });
+  bool has_events = false;
+  for (std::string_view rest = list; !rest.empty();) {
+    auto item = cut_at(rest, ',');
+    const auto type = cut_at(item, ';');
+    if (type.empty() || (item.starts_with("q=0") && item.find_first_not_of("0.", 2) == item.npos))
+      continue;
+    if (!same_header(type, "text/event-stream"))
+      return false;
+    has_events = true;
+  }
+  return has_events;
+}
+
 /// A failed probe keeps its status with any header.
 [[nodiscard]] inline bool opens_stream(const http_request& asked) {
   return asked.method == "GET" && asked.path != "/readyz" && asked.path != "/livez"
-         && accepts_events(asked);
+         && accepts_only_events(asked);
 }
 
 /// Replaces a passing error with an event, because an `EventSource` ends for good at any status but

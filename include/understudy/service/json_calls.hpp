@@ -112,6 +112,19 @@ public:
     topic_stream::open(*node_, post_, entry, std::move(topics), asked, std::move(reply));
   }
 
+  /// Calls `then` with true if a topic certainly has no events.
+  void check_topic(std::uint16_t member, const std::string& name, std::function<void(bool)> then) {
+    using understudy::detail::fetch_events;
+    const fetch_events what{{{name, {}, understudy::detail::topic_origin::oldest}}};
+    const auto body
+        = wire::address_request(member, wire::encode_request(fetch_events::tag, what, 1));
+    send(understudy::detail::query_for(body, {}), std::chrono::seconds{4},
+         [then = std::move(then)](const expected<understudy::reply>& got) {
+           const auto read = got.map(&understudy::reply::body).and_then(decode_reply<fetch_events>);
+           then(read && !read->pages.empty() && read->pages[0].events.empty());
+         });
+  }
+
   void send(request_body what, interval limit, reply_taker then, http_caller from = {},
             call_lane lane = {}) {
     call_slot slot{!std::holds_alternative<query>(what),

@@ -93,6 +93,7 @@ private:
   using json = openapi::json;
 
   static constexpr std::string_view actors = "/actors/";
+  static constexpr const char* list_hint = "; also takes one topic, so repeat it: also=A&also=B";
 
   [[nodiscard]] static message_path actor_in(const http_request& asked) {
     return asked.path.starts_with(actors) ? message_path::in(asked.path.substr(actors.size()))
@@ -113,6 +114,8 @@ private:
   void stream(json_calls& node, const catalog_entry& entry, const http_request& asked,
               http_reply reply) const {
     streamed_topics topics{{asked.path.substr(topics_path.size())}};
+    std::vector<name_value> doubts; // a topic, and the hint for the case that it does not exist
+    doubt_pattern(topics.names[0], doubts);
     http_request rest;
     for (const auto& [name, value] : asked.query) {
       if (name != "also") {
@@ -122,18 +125,58 @@ private:
       topics.are_named = true;
       if (value.empty())
         continue;
-      const auto* offer = route_for({.path = std::string{topics_path} + value});
+      const auto* offer = offer_of(value);
       const auto label = "the topic '" + value.substr(0, 80) + "' ";
       if (!offer)
-        return reply(error_answer("no_such_route", label + "is not offered"));
+        return reply(error_answer("no_such_route",
+                                  label + "is not offered" + (is_list(value) ? list_hint : "")));
       if (offer->serve->member != entry.member)
         return reply(
             error_answer("invalid_option", label + "is in another member: open a second stream"));
       topics.names.push_back(value);
+      doubt_pattern(value, doubts);
+      if (is_list(value))
+        doubts.emplace_back(value, list_hint);
     }
     if (const auto good = only_parameters(rest, {"after", "also", "lastEventId"}); !good)
       return reply(error_answer(good.error()));
-    node.stream(entry, std::move(topics), asked, std::move(reply));
+    // A stream with more topics is refused anyway.
+    doubts.resize(std::min(doubts.size(), understudy::detail::subscription_terms::topics_max));
+    open(node, entry, std::move(topics), std::move(doubts), asked, std::move(reply));
+  }
+
+  /// Opens the stream, unless one of the doubtful topics does not exist.
+  static void open(json_calls& node, const catalog_entry& entry, streamed_topics topics,
+                   std::vector<name_value> doubts, const http_request& asked, http_reply reply) {
+    if (doubts.empty())
+      return node.stream(entry, std::move(topics), asked, std::move(reply));
+    const auto doubt = doubts.back();
+    doubts.pop_back();
+    node.check_topic(entry.member, doubt.first, [=, &node, &entry](bool is_missing) {
+      if (is_missing)
+        return reply(error_answer("invalid_option", "the topic '" + doubt.first.substr(0, 80)
+                                                        + "' does not exist" + doubt.second));
+      open(node, entry, topics, doubts, asked, reply);
+    });
+  }
+
+  [[nodiscard]] const route* offer_of(std::string_view topic) const {
+    return route_for({.path = std::string{topics_path}.append(topic)});
+  }
+
+  void doubt_pattern(const std::string& topic, std::vector<name_value>& doubts) const {
+    if (topic.ends_with('*')
+        && std::ranges::count(offers_, std::string{topics_path} + topic, &catalog_entry::name) > 0)
+      doubts.emplace_back(topic,
+                          "; a stream takes no pattern, so name each topic: A?also=B&also=C");
+  }
+
+  /// Returns true if a name has commas, and all parts between them are offered topics.
+  [[nodiscard]] bool is_list(const std::string& topic) const {
+    for (std::string_view rest = topic; !rest.empty();)
+      if (!offer_of(cut_at(rest, ',')))
+        return false;
+    return topic.find(',') != std::string::npos;
   }
 
   [[nodiscard]] static route stream_route_of(const catalog_entry& entry) {

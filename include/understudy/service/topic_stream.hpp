@@ -40,8 +40,10 @@ struct streamed_topics {
 /// Runs in the thread of the loop. Its response owns it.
 class topic_stream {
 public:
-  topic_stream(const node_body& of, std::uint16_t member, bool is_browser, http_reply reply)
-      : feed_{of, member}, is_browser_{is_browser}, reply_{std::move(reply)} {}
+  topic_stream(const node_body& of, std::uint16_t member, const http_request& asked,
+               http_reply reply)
+      : feed_{of, member}, is_browser_{accepts_events(asked)},
+        takes_only_events_{accepts_only_events(asked)}, reply_{std::move(reply)} {}
 
   /// Replies once the node has confirmed the caller's cursor.
   static void open(const node_body& of, executor loop, const catalog_entry& entry,
@@ -56,8 +58,7 @@ public:
     auto start = start_of(names.front(), asked);
     if (!start)
       return reply(error_answer(start.error()));
-    const auto made
-        = std::make_shared<topic_stream>(of, entry.member, accepts_events(asked), std::move(reply));
+    const auto made = std::make_shared<topic_stream>(of, entry.member, asked, std::move(reply));
     made->type_ = entry.reply;
     if (entry.is_offered && of.kind().common_from > 0)
       made->node_ = of.weak_from_this();
@@ -145,7 +146,7 @@ private:
     auto made = event_answer("retry: 1000\n" + self->text_of(first));
     if (!self->has_failed_)
       made.more = [self](part_taker take) { self->next(std::move(take)); };
-    else if (!self->is_browser_)
+    else if (!self->takes_only_events_)
       made = error_answer(failure_of(first));
     std::exchange(self->reply_, nullptr)(std::move(made));
   }
@@ -191,6 +192,7 @@ private:
   understudy::detail::topic_feed feed_;
   std::vector<std::string> labels_; ///< the field `topic` for each topic, if events have it
   bool is_browser_;
+  bool takes_only_events_;
   bool has_failed_ = false;
   http_reply reply_; ///< until the first batch
   part_taker take_;  ///< while the feed is resumed
