@@ -147,6 +147,8 @@ start_application(caf::actor_system& system, service_options options, const appl
                                                   const application& what) {
   networked_config config;
   config.share_work();
+  if (!defaults.admin.api.machine) // `--check-config` checks the offers
+    defaults.admin.api = what.outline;
   auto options = service_options_from(config, argc, argv, std::move(defaults));
   if (!options && options.error().code == errc::stopped)
     return 0;

@@ -5,6 +5,7 @@
 /// The options that a service adds to those of its node, and their checks.
 
 #include <understudy/http/port_checks.hpp>
+#include <understudy/service/config_check.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/transport/node_option_table.hpp>
 
@@ -58,11 +59,14 @@ public:
          {"leave-on-stop", &o.leave_on_stop, "leave at a signal, even with a directory"},
          {"leave-limit", &o.leave_limit,
           "maximum time to leave or to pass on the seat; 0: only stop"}});
-    table.add("The program", {{"log-level", &level_, "debug, info, warning or error", "LEVEL"}});
+    table.add("The program",
+              {{"log-level", &level_, "debug, info, warning or error", "LEVEL"},
+               {"check-config", &only_checks_, "only check the options, files and certificates"}});
   }
 
   /// Without `checks_ports`, the application can still change the ports until they open.
   [[nodiscard]] expected<service_options> finish(bool checks_ports) {
+    add_value_warnings();
     for (const auto& one : warnings) // first, because they can explain an error
       web::event_log{o_.log_level}.warn("option_doubtful", one);
     if (source_of("recover") > source::file
@@ -72,8 +76,9 @@ public:
           written.erase(table.find(our_prefix + name));
     if (!set_values() || !o_.verify.empty())
       return outcome(o_);
+    refuse_if(source_of("verify") > source::file, "--verify: must not be empty");
     complete_node(false);
-    if (!o_.strict) // as in the node program, the store then reports it with status 3
+    if (!o_.strict || only_checks_) // in the node program, the store reports it with status 3
       check_directory();
     o_.rejoin = o_.node.rejoin;
     o_.admin.insecure = o_.admin.insecure || o_.tcp.insecure;
@@ -94,10 +99,38 @@ public:
         errors.push_back(one);
       else
         web::event_log{o_.log_level}.warn("option_doubtful", one);
-    return outcome(o_);
+    return only_checks_ && errors.empty() ? check_config() : outcome(o_);
   }
 
 private:
+  /// Ends like `--help`, so that no program starts a node.
+  [[nodiscard]] expected<service_options> check_config() {
+    for (const auto& one : complaints_about_files(o_.node, o_.tcp, o_.admin, o_.restore))
+      refuse_if(true, one);
+    if (!errors.empty())
+      return outcome(o_);
+    std::cout << "the configuration is valid\n" << std::flush;
+    return fail(errc::stopped, "the configuration is valid, and no node was started");
+  }
+
+  /// Warns of values that look like a mistake with a variable. Released scripts may rely on them.
+  void add_value_warnings() {
+    const auto has_variable = [](const std::string& text) { return text.find("${") != text.npos; };
+    for (const auto& [row, given] : written)
+      if (given.from == source::file && std::ranges::any_of(*given.values, has_variable))
+        warnings.push_back(given.place + ": " + in_quotes(given.key)
+                           + " has ${...}, which a file takes literally; pass the value as a flag");
+    for (const auto& [name, effect] :
+         {std::pair<std::string, std::string>{"data", "the data ends with the process"},
+          {"restore", "no backup is restored"},
+          {"recover", "no data is recovered"},
+          {"seed", "it names no node"}})
+      if (source_of(name) != source::program
+          && std::ranges::all_of(*written.at(table.find(our_prefix + name)).values,
+                                 [](const std::string& text) { return text.empty(); }))
+        warnings.push_back(spelled("--" + name + " is empty, so " + effect));
+  }
+
   void add_port(const std::string& name, std::string& address, web::port_options& o,
                 const std::string& use) {
     table.add(
@@ -174,6 +207,7 @@ private:
   }
 
   service_options& o_;
+  bool only_checks_ = false;
   std::string level_{web::level_names.at(static_cast<std::size_t>(o_.log_level))};
 };
 
@@ -197,6 +231,10 @@ UNDERSTUDY_SEAM expected<service_options> service_options_from(caf::actor_system
   detail::service_option_table all{defaults};
   defaults.directory_option = "--data";
   defaults.restore_option = "--restore";
+  for (int at = 2; at < argc; ++at)
+    if (const std::string flag = argv[at - 1];
+        *argv[at] == '\0' && (flag == "--config" || flag == "--config-file"))
+      all.warnings.push_back(flag + " is empty, so it names no file");
   return all.read(config, argc, argv).and_then([&] { return all.finish(true); });
 }
 

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Checks the files of a service for `--check-config`. It opens no port and locks no directory, so
+/// it can run beside the node.
+
+#include <understudy/http/port_secrets.hpp>
+#include <understudy/service/admin_port.hpp>
+#include <understudy/transport/tcp_options.hpp>
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::detail {
+
+/// Returns why other nodes would refuse the node's certificate; empty if they would accept it.
+[[nodiscard]] inline std::string complaint_about_certificate(const tcp_options& tcp,
+                                                             const node_options& node) {
+  const auto own = tcp.certificates->current();
+  for (const auto& why : {own.complaint_about_dates(), own.complaint_about_accepting()})
+    if (!why.empty())
+      return why;
+  if (const auto why = own.complaint_about_issuer(security::side::acceptor); !why.empty())
+    return "has no valid chain to --authority (" + why + ')';
+  const auto is_own = [&](const std::string& name) {
+    return security::is_same_name(name, node.name)
+           || security::is_same_name(name, tcp.cluster_name);
+  };
+  if (node.name.empty() || std::ranges::any_of(own.names(), is_own))
+    return {};
+  return "is not for " + node.name + ", the name of this node; add it as a DNS name";
+}
+
+/// Returns the faults that a valid command line would show only during or after the start.
+[[nodiscard]] inline std::vector<std::string> complaints_about_files(const node_options& node,
+                                                                     const tcp_options& tcp,
+                                                                     admin_options ports,
+                                                                     const std::string& restore) {
+  std::vector<std::string> found;
+  const auto add = [&](const std::string& lead, const std::string& why) {
+    if (!why.empty())
+      found.push_back(lead + why);
+  };
+  if (!ports.api.machine) // a program with its own main may describe its requests later
+    ports.offers.clear();
+  if (const auto good = admin_port::check(ports); !good)
+    found.push_back(good.error().detail);
+  for (const auto& [name, port] :
+       {std::pair{"--http", ports.probe_access}, {"--admin", ports.access}})
+    if (web::port_secrets files{port}; files.load() && files.demands_tls())
+      add(name + ("-certificate: " + port.certificate + ' '),
+          files.certificate()->complaint_about_dates());
+  if (tcp.certificates)
+    add("--certificate: ", complaint_about_certificate(tcp, node));
+  const auto& data = node.directory;
+  if (!data.empty() && ::access(data.c_str(), R_OK | W_OK | X_OK) != 0)
+    found.push_back("--data: this user cannot write to " + data);
+  if (std::error_code why; !restore.empty() && std::filesystem::is_empty(data, why)
+                           && node.expect <= 1 && ::access(restore.c_str(), R_OK) != 0)
+    found.push_back("--restore: cannot read " + restore);
+  return found;
+}
+
+} // namespace understudy::detail
