@@ -86,7 +86,7 @@ if(TARGET node)
       "${PROJECT_SOURCE_DIR}/tests/node_program/life" $<TARGET_FILE:node> ${case})
   endforeach()
   foreach(script IN ITEMS operate stays_away recover backup large remote_admin keys contact
-      restore_together)
+      restore_together scripts)
     understudy_test(example.node.${script}
       "${PROJECT_SOURCE_DIR}/tests/node_program/${script}" $<TARGET_FILE:node>
       $<TARGET_FILE:nodectl>)

@@ -3,15 +3,18 @@
 #include <nlohmann/json.hpp>
 
 #include "raft/support/entries.hpp"
+#include "support/eventually.hpp"
 #include "support/scratch.hpp"
 #include <nodectl/commands.hpp>
 #include <nodectl/finish_update.hpp>
 #include <nodectl/history.hpp>
+#include <nodectl/probing_client.hpp>
 
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <initializer_list>
 #include <ios>
 #include <map>
@@ -30,9 +33,13 @@ using query = std::vector<understudy::web::name_value>;
 
 namespace {
 
-command_line read(std::vector<const char*> arguments) {
+command_line read(std::vector<const char*> arguments,
+                  const std::map<std::string, std::string>& variables = {}) {
   arguments.insert(arguments.begin(), "nodectl");
-  return read_command_line(static_cast<int>(arguments.size()), arguments.data());
+  return read_command_line(static_cast<int>(arguments.size()), arguments.data(),
+                           [&](const char* name) {
+                             return variables.contains(name) ? variables.at(name).c_str() : nullptr;
+                           });
 }
 
 std::string refused(std::vector<const char*> arguments) {
@@ -755,6 +762,121 @@ TEST_CASE_FIXTURE(fixture, "the node with the longest history is asked first") {
     run({"backup", "--before", "30", place.path("f").c_str()});
     CHECK(nodes.asked.at(3) == "c:3 GET /admin/backup");
   }
+}
+
+TEST_CASE("an empty value never acts like an omitted argument") {
+  for (auto words : std::vector<std::vector<const char*>>{{"leave", ""},
+                                                          {"leave", "--force", ""},
+                                                          {"leave", "--force="},
+                                                          {"delete", "k", "--prefix="},
+                                                          {"evict", ""},
+                                                          {"transfer", ""},
+                                                          {"leader-zone", ""},
+                                                          {"snapshot", ""},
+                                                          {"save", ""},
+                                                          {"save", "f", ""},
+                                                          {"plan", "--dies", ""},
+                                                          {"recover", ""},
+                                                          {"send", "", "a", "b"},
+                                                          {"put", "k", "v", "--ttl", ""},
+                                                          {"restore", "--program", "", "f"},
+                                                          {"restore", "f", "--data", ""}}) {
+    CAPTURE(words[0]);
+    words.insert(words.begin(), {"--admin", "a:1", "--http", "a:2"});
+    CHECK(says(refused(words), "must not be empty"));
+  }
+  CHECK(says(refused({"--admin", "a:1,", "leave"}), "has an empty address"));
+  CHECK(says(refused({"--admin", "", "--admin", "a:1", "leave"}), "has an empty address"));
+  CHECK_FALSE(read({"--admin", "a:1,", "status"}).over);
+  CHECK_FALSE(read({"--admin", "a:1", "erase-actors", "order", "--prefix", ""}).over);
+  CHECK_FALSE(read({"--http", "a:1", "put", "k", ""}).over);
+}
+
+TEST_CASE("the environment has the options that the command line leaves out") {
+  using texts = std::vector<std::string>;
+  const std::map<std::string, std::string> all{{"NODECTL_ADMIN", "https://a:1,https://b:1"},
+                                               {"NODECTL_HTTP", "https://a:2"},
+                                               {"NODECTL_TOKEN_FILE", "t"},
+                                               {"NODECTL_AUTHORITY", __FILE__}};
+  const auto told = read({"status"}, all).options;
+  CHECK(told.addresses == texts{"https://a:1", "https://b:1"});
+  CHECK(told.token_file == "t");
+  CHECK(told.authority == __FILE__);
+  CHECK(read({"get", "k"}, all).options.addresses == texts{"https://a:2"});
+  CHECK(read({"--admin", "https://c:1", "status"}, all).options.addresses == texts{"https://c:1"});
+  CHECK(read({"--token-file", "", "status"}, all).options.token_file.empty());
+  CHECK(read({"verify", "f"}, all).options.token_file.empty());
+  CHECK(says(read({"--admin", "", "status"}, all).text, "--admin is missing"));
+  CHECK_FALSE(read({"queues"}, all).options.uses_http);
+  CHECK(read({"queues"}, {{"NODECTL_HTTP", "a:2"}}).options.uses_http);
+  CHECK(says(read({"status"}, {{"NODECTL_ADMIN", "a"}}).text, "environment sets NODECTL_ADMIN"));
+}
+
+TEST_CASE("only a name with a segment that a proxy would remove has its slashes encoded") {
+  for (const auto& [name, encoded] : query{{"a/b.c/..d", "a/b.c/..d"},
+                                           {"a//b.c", "a%2F%2Fb%2Ec"},
+                                           {"/a", "%2Fa"},
+                                           {"a/", "a%2F"},
+                                           {"a/./ ", "a%2F%2E%2F%20"},
+                                           {"..", "%2E%2E"}})
+    CHECK(request{"GET", "/kv/", {{"x", "y"}}}.about(name).target() == "/kv/" + encoded + "?x=y");
+}
+
+TEST_CASE_FIXTURE(fixture, "a backup to the standard output has only the data, and must be whole") {
+  const auto image = image_of(one_key());
+  nodes.files["b:2 GET /admin/backup"] = image;
+  CHECK(run({"backup", "-"}) == exit_code::done);
+  CHECK(out == image);
+  CHECK(says(err, "saved"));
+  nodes.files["a:1 GET /admin/backup"] = "understudy rem 2 and a reason, failure\n";
+  CHECK(run({"backup", "-"}) == exit_code::unknown);
+  CHECK(says(err, "incomplete backup"));
+  CHECK(nodes.asked.back() == "a:1 GET /admin/backup");
+  CHECK(says(refused({"restore", "-", "--data", "d"}), "cannot read the standard input"));
+  CHECK(says(refused({"recover", "-"}), "cannot read the standard input"));
+}
+
+TEST_CASE("health tells a healthy cluster from a weakened one and from one without a leader") {
+  auto ann = status_of("11", "ann", "leader");
+  ann["members"].push_back(member("13", "cleo", "follower", 3));
+  ann["voters"].push_back("13");
+  CHECK(health_of({ann}).text == "healthy: ann leads, 3 of 3 voters reply\n");
+  ann["members"][2]["report"] = {{"role", "follower"}, {"problem", "ill"}};
+  CHECK(health_of({ann}).text == "weakened: ann leads, 3 of 3 voters reply\ncleo: ill\n");
+  ann["members"][2]["replies"] = false;
+  CHECK(health_of({ann}).status == exit_code::weakened);
+  ann["members"][1]["replies"] = false;
+  CHECK(health_of({ann}).status == exit_code::no_leader);
+  auto bob = status_of("12", "bob", "follower");
+  bob["members"][0]["replies"] = false;
+  CHECK(health_of({bob}).status == exit_code::no_leader);
+  CHECK(health_of({}).status == exit_code::unknown);
+}
+
+TEST_CASE("the status names the members without a directory") {
+  auto ann = status_of("11", "ann", "leader");
+  CHECK_FALSE(says(status_table({ann}), "directory"));
+  ann["members"][0]["durable"] = true;
+  ann["members"][1]["durable"] = false;
+  CHECK(says(status_table({ann}), "without a directory: bob\n"));
+}
+
+TEST_CASE("a hung node gets no request while another node replies") {
+  struct hanging_client final : admin_client {
+    reply ask(const std::string& address, const request& what) override {
+      if (address == "a:1" && what.path == "/livez")
+        resumed.wait();
+      return {.status = 200};
+    }
+    std::promise<void> resume;
+    std::shared_future<void> resumed = resume.get_future();
+  } ports;
+  using namespace std::chrono_literals;
+  probing_client both{ports, {"a:1", "b:2"}, 60s, 50ms};
+  CHECK(both.ask("a:1", {"POST", "/admin/evict"}).how == contact::unreachable);
+  CHECK(probing_client{ports, {"a:1"}, 60s}.ask("a:1", {"POST", "/admin/evict"}).succeeded());
+  ports.resume.set_value();
+  CHECK(test_support::eventually([&] { return both.ask("a:1", {}).succeeded(); }));
 }
 
 } // namespace nodectl_test

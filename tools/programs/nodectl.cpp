@@ -11,11 +11,13 @@
 #include "nodectl/http_admin_client.hpp"
 #include "nodectl/key_commands.hpp"
 #include "nodectl/options.hpp"
+#include "nodectl/probing_client.hpp"
 #include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <csignal>
 #include <cstddef>
+#include <cstdlib>
 #include <iostream>
 #include <string>
 #include <vector>
@@ -30,17 +32,7 @@ std::size_t terminal_rows() {
   return ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 0 ? size.ws_row : usual;
 }
 
-exit_code run(const options& told) {
-  const auto tokens = told.token_file.empty() ? std::vector<std::string>(1)
-                                              : understudy::web::read_token_file(told.token_file);
-  if (!tokens) {
-    std::cerr << "nodectl: " << tokens.error().detail << '\n';
-    return exit_code::bad_options;
-  }
-  http_admin_client nodes{{.timeout = as_duration(told.timeout),
-                           .authority = told.authority,
-                           .token = tokens->front(),
-                           .option = told.address_option()}};
+exit_code execute(const options& told, admin_client& nodes) {
   const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
   if (told.uses_http)
     return key_commands{told, nodes, std::cin, std::cout, std::cerr, is_terminal}.run();
@@ -56,6 +48,32 @@ exit_code run(const options& told) {
       .run();
 }
 
+exit_code run(const options& told) {
+  if (const bool reads = told.command == "verify";
+      told.file == standard_stream && ::isatty(reads ? STDIN_FILENO : STDOUT_FILENO) == 1) {
+    std::cerr << "nodectl: the standard " << (reads ? "input" : "output")
+              << " is a terminal; use a pipe or a FILE for a backup\n";
+    return exit_code::bad_options;
+  }
+  const auto tokens = told.token_file.empty() ? std::vector<std::string>(1)
+                                              : understudy::web::read_token_file(told.token_file);
+  if (!tokens) {
+    std::cerr << "nodectl: " << tokens.error().detail << '\n';
+    return exit_code::bad_options;
+  }
+  http_admin_client ports{{.timeout = as_duration(told.timeout),
+                           .authority = told.authority,
+                           .token = tokens->front(),
+                           .option = told.address_option()}};
+  probing_client nodes{ports, told.addresses, as_duration(told.timeout)};
+  const auto status = execute(told, nodes);
+  if (told.addresses.size() > 1) { // the destructor would wait for the probe of a hung node
+    std::cout.flush();
+    std::_Exit(static_cast<int>(status));
+  }
+  return status;
+}
+
 } // namespace
 
 } // namespace nodectl
@@ -64,7 +82,8 @@ int main(int argc, char** argv) {
   using namespace nodectl;
   understudy::detail::fill_standard_streams();
   std::ios::sync_with_stdio(false); // otherwise a read error looks like the end of the input
-  const auto line = read_command_line(argc, argv);
+  const auto line
+      = read_command_line(argc, argv, [](const char* name) { return std::getenv(name); });
   if (line.over) {
     (line.status == exit_code::done ? std::cout : std::cerr) << line.text << std::flush;
     return static_cast<int>(line.status);

@@ -5,12 +5,15 @@
 /// The interface through which nodectl sends requests to nodes. Tests replace it.
 
 #include <understudy/admin/admin_table.hpp>
+#include <understudy/http/http_target.hpp>
 
 #include <nlohmann/json.hpp>
 
 #include "json_text.hpp"
 
+#include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -36,6 +39,30 @@ struct request {
   bool takes_bytes = false;   ///< the response is a value
   std::string cluster = {};   ///< `on_stream` receives nothing from another cluster
   bool is_repeatable = false; ///< a repetition changes nothing, although its method is not GET
+  std::size_t name_at = std::string::npos; ///< position of a key, a name or a topic in `path`
+
+  /// Returns this request with a key, a name or a topic at the end of its path.
+  [[nodiscard]] request about(const std::string& name) && {
+    name_at = path.size();
+    path += name;
+    return std::move(*this);
+  }
+
+  /// Returns the encoded path and query. Proxies remove empty, `.` and `..` segments, so a name
+  /// with one has its slashes and dots encoded. Others keep them, as some proxies refuse `%2F`.
+  [[nodiscard]] std::string target() const {
+    namespace web = understudy::web;
+    const auto name = path.substr(std::min(name_at, path.size()));
+    const auto has = [all = '/' + name + '/'](const char* part) {
+      return all.find(part) != std::string::npos;
+    };
+    if (!has("//") && !has("/./") && !has("/../"))
+      return web::target_text({path, query});
+    auto text = web::escaped(path.substr(0, name_at));
+    for (const char c : name)
+      text += c == '/' ? "%2F" : c == '.' ? "%2E" : web::escaped({&c, 1});
+    return text + web::target_text({{}, query});
+  }
 
   /// Returns true if a response names another cluster. Older releases name none.
   [[nodiscard]] bool excludes(const std::string& named) const {

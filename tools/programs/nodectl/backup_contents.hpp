@@ -15,11 +15,13 @@
 #include "../node/store/store_machine.hpp"
 #include "json_text.hpp"
 #include "progress_line.hpp"
+#include "standard_streams.hpp"
 #include "tables.hpp"
 
 #include <array>
 #include <chrono>
 #include <ctime>
+#include <istream>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -72,13 +74,15 @@ namespace detail {
 
 } // namespace detail
 
-/// Rebuilds the table from the backup at `path`, as a restore would. Returns a human-readable
+/// Rebuilds the table from the backup at `path` or in `in`, as a restore would. Returns a
 /// description, or the reason why the backup cannot be restored. `terminal` may be null.
-[[nodiscard]] inline understudy::expected<std::string> backup_contents(const std::string& path,
-                                                                       std::ostream* terminal) {
+[[nodiscard]] inline understudy::expected<std::string>
+backup_contents(const std::string& path, std::istream& in, std::ostream* terminal) {
   using node_program::store_machine;
   progress_line progress{terminal};
-  const auto data = understudy::open_remains(path, progress.of("checking"));
+  const auto data = path == standard_stream
+                        ? read_remains(in, progress.of("checking"))
+                        : understudy::open_remains(path, progress.of("checking"));
   if (!data)
     return tl::unexpected{data.error()};
   understudy::replica state{understudy::make_port<store_machine>()};

@@ -16,6 +16,7 @@
 #include "admin_client.hpp"
 #include "backup_contents.hpp"
 #include "events.hpp"
+#include "health.hpp"
 #include "history_sources.hpp"
 #include "json_text.hpp"
 #include "node_asker.hpp"
@@ -23,12 +24,13 @@
 #include "progress_line.hpp"
 #include "rescue.hpp"
 #include "restore.hpp"
+#include "standard_streams.hpp"
 #include "tables.hpp"
 #include "top.hpp"
 
 #include <cstdint>
+#include <iostream>
 #include <optional>
-#include <ostream>
 #include <span>
 #include <string>
 #include <string_view>
@@ -40,8 +42,8 @@ namespace nodectl {
 class commands {
 public:
   commands(const options& told, admin_client& nodes, std::ostream& out, std::ostream& err,
-           terminal_height height = {}, bool shows_progress = false)
-      : told_{told}, nodes_{nodes}, out_{out}, err_{err}, height_{std::move(height)},
+           terminal_height height = {}, bool shows_progress = false, std::istream& in = std::cin)
+      : told_{told}, nodes_{nodes}, in_{in}, out_{out}, err_{err}, height_{std::move(height)},
         terminal_{shows_progress ? &err : nullptr} {}
 
   [[nodiscard]] exit_code run() {
@@ -50,6 +52,8 @@ public:
       return told_.node.empty() ? send(*row, told_.addresses) : send_to_named_node(*row);
     if (c == "top")
       return show_top(told_, nodes_, out_, height_);
+    if (c == "health")
+      return judge_health();
     if (c == "verify")
       return verify();
     if (c == "restore")
@@ -57,7 +61,7 @@ public:
     const auto all = open_paths();
     if (!all)
       return refuse(all.error());
-    return c == "rescue" ? report(rescue(*all, told_)) : recover(*all);
+    return c == "rescue" ? report(rescue(*all, told_, out_)) : recover(*all);
   }
 
 private:
@@ -81,7 +85,7 @@ private:
         return sentence_text(row.command.sentence, said) + (unmet.empty() ? "" : unmet + '\n');
       });
     case reply_view::members:
-      return status(what);
+      return status();
     case reply_view::events:
       return events(what);
     case reply_view::journal:
@@ -101,6 +105,8 @@ private:
       });
     case reply_view::backup:
     case reply_view::remains:
+      if (uses_stream() && told_.before == 0)
+        return stream(places, what);
       return download(told_.before > 0 ? longest_history_first() : places, what);
     }
     return exit_code::unknown;
@@ -130,11 +136,23 @@ private:
     return all;
   }
 
-  exit_code status(const request& what) {
+  [[nodiscard]] std::vector<nlohmann::json> statuses() {
     std::vector<nlohmann::json> all;
-    for (auto& [at, said] : ask_all(what))
+    for (auto& [at, said] : ask_all(plain_request("status")))
       all.push_back(std::move(said));
-    out_ << status_table(all);
+    return all;
+  }
+
+  exit_code judge_health() {
+    const auto verdict = health_of(statuses());
+    out_ << verdict.text;
+    return asker_.show_complaints(verdict.status);
+  }
+
+  exit_code status() {
+    const auto all = statuses();
+    if (!all.empty())
+      out_ << (told_.keys.as_json ? detail::most_current(all).dump() + '\n' : status_table(all));
     return asker_.show_complaints(all.empty() ? exit_code::unknown : exit_code::done);
   }
 
@@ -201,13 +219,47 @@ private:
     return places;
   }
 
+  [[nodiscard]] bool uses_stream() const { return told_.file == standard_stream; }
+
+  /// Passes the data of the first node that sends any to the standard output, without a file. No
+  /// other node can continue a broken transfer.
+  exit_code stream(const std::vector<std::string>& places, request what) {
+    backup_stream to{out_};
+    understudy::expected<void> written;
+    what.on_file = [&](std::string_view part, std::uint64_t) {
+      written = to.append(part);
+      return written.has_value();
+    };
+    for (auto at = places.begin(); at != places.end() && to.size() == 0; ++at) {
+      const auto got = ask_for_file(*at, what);
+      if (!written)
+        return refuse(written.error());
+      if (got.succeeded() && to.is_complete())
+        return report("saved " + std::to_string(to.size()) + " bytes");
+      asker_.complain(*at, got.succeeded()
+                               ? reply{.how = contact::silent, .why = "the backup ends early"}
+                               : got);
+    }
+    const auto status = asker_.show_complaints(exit_code::unknown);
+    if (to.size() > 0)
+      err_ << "nodectl: the standard output has an incomplete backup; discard it\n";
+    return status;
+  }
+
+  reply ask_for_file(const std::string& at, const request& what) {
+    auto got = nodes_.ask(at, what);
+    if (!got.warning.empty())
+      err_ << "nodectl: warning: " << printable(got.warning) << '\n';
+    return got;
+  }
+
   /// Writes the data of the first node that sends it intact to the file.
   exit_code download(const std::vector<std::string>& places, const request& what) {
     const auto then
         = told_.replace ? understudy::if_exists::replace : understudy::if_exists::refuse;
     auto status = exit_code::unknown;
     for (const auto& at : places) {
-      understudy::remains_draft draft{told_.file, then};
+      understudy::remains_draft draft{uses_stream() ? temporary_path().string() : told_.file, then};
       if (const auto done = draft.begin(); !done)
         return refuse(done.error());
       const auto data = receive(at, what, draft);
@@ -218,7 +270,7 @@ private:
       if (told_.before > 0) {
         const auto why = why_not_before(**data, told_.before);
         if (why.empty())
-          return report(go_back(**data, told_, then));
+          return report(go_back(**data, told_, then, out_));
         asker_.complain(at, {.body = {{"error", "rejected"}, {"detail", why}}});
         status = exit_code::no;
         continue;
@@ -243,11 +295,9 @@ private:
       show({draft.size(), size});
       return written.has_value();
     };
-    auto got = nodes_.ask(at, what);
+    auto got = ask_for_file(at, what);
     if (!written)
       return tl::unexpected{written.error()};
-    if (!got.warning.empty())
-      err_ << "nodectl: warning: " << printable(got.warning) << '\n';
     if (got.succeeded()) {
       auto data = draft.verify("the received file", progress.of("checking"));
       if (data)
@@ -263,10 +313,11 @@ private:
   // -- no node, only files ------------------------------------------------------------------------
 
   exit_code verify() {
-    const auto contents = backup_contents(told_.file, terminal_);
+    const auto contents = backup_contents(told_.file, in_, terminal_);
     if (!contents)
       return refuse(contents.error());
-    out_ << printable(told_.file) << " is intact\n" << *contents;
+    out_ << (uses_stream() ? "the standard input" : printable(told_.file)) << " is intact\n"
+         << *contents;
     return exit_code::done;
   }
 
@@ -291,7 +342,7 @@ private:
   exit_code report(const understudy::expected<std::string>& outcome) {
     if (!outcome)
       return refuse(outcome.error());
-    out_ << printable(*outcome) << '\n';
+    (uses_stream() ? err_ : out_) << printable(*outcome) << '\n';
     return exit_code::done;
   }
 
@@ -326,6 +377,7 @@ private:
 
   const options& told_;
   admin_client& nodes_;
+  std::istream& in_;
   std::ostream& out_;
   std::ostream& err_;
   terminal_height height_;

@@ -85,10 +85,11 @@ public:
 
   /// Sends a command or a query, and returns the whole response.
   json_tree call(const std::string& name, std::string body) {
-    return ask({.method = "POST",
-                .path = "/admin/data/call/" + name,
-                .body = std::move(body),
-                .is_repeatable = entry(name)["sort"].text == "query"});
+    return ask(request{.method = "POST",
+                       .path = "/admin/data/call/",
+                       .body = std::move(body),
+                       .is_repeatable = entry(name)["sort"].text == "query"}
+                   .about(name));
   }
 
   /// Returns the reply of a request with these fields.

@@ -64,6 +64,8 @@ public:
 private:
   using item_taker = std::function<void(const json_tree&)>;
 
+  static constexpr const char* actors_path = "/admin/data/actors/";
+
   // -- any request --------------------------------------------------------------------------------
 
   void list_requests() {
@@ -145,7 +147,8 @@ private:
 
   void send() {
     const auto entry = service_.entry(data_.kind + '/' + data_.request);
-    request what{"POST", actor_path() + '/' + data_.request, {}, body_for(entry)};
+    auto what
+        = request{"POST", actors_path, {}, body_for(entry)}.about(address() + '/' + data_.request);
     what.is_repeatable = entry["sort"].text == "query" || data_.key;
     if (data_.key)
       what.headers = {{"Idempotency-Key", *data_.key}};
@@ -237,7 +240,7 @@ private:
   }
 
   void show_actor() {
-    const auto actor = service_.ask_mailboxes({"GET", actor_path()});
+    const auto actor = service_.ask_mailboxes(request{"GET", actors_path}.about(address()));
     print(actor, actor_text(actor));
     if (actor["has_state"].text != "true" && actor["waiting"].text == "0"
         && actor["delayed"].text == "0" && actor["set_aside"].text == "0")
@@ -284,8 +287,6 @@ private:
     return (data_.kind.empty() ? "" : data_.kind + '/')
            + data_.name.value_or(data_.prefix.value_or(""));
   }
-
-  [[nodiscard]] std::string actor_path() const { return "/admin/data/actors/" + address(); }
 
   // -- messages that are set aside ----------------------------------------------------------------
 

@@ -192,7 +192,7 @@ inline void read_data_arguments(std::string_view command, data_options& o, bool 
   if (command == "erase-topics" && o.name.value_or("").empty() == o.prefix.value_or("").empty())
     found.emplace_back("erase-topics needs either TOPIC or --prefix, which must not be empty");
   // An unset variable in a script must not erase a whole kind, or all kinds.
-  if (command == "erase-actors" && o.kind.empty())
+  if ((command == "erase-actors" || command == "send") && o.kind.empty())
     found.emplace_back("KIND must not be empty");
   if (o.prefix == "" && o.is_confirmed)
     found.emplace_back("an empty --prefix covers all names, so it excludes --yes");

@@ -7,7 +7,6 @@
 #include <understudy/core/protocol_version.hpp>
 #include <understudy/http/beast/stream.hpp>
 #include <understudy/http/common_headers.hpp>
-#include <understudy/http/http_target.hpp>
 #include <understudy/security/openssl.hpp>
 
 #include <nlohmann/json.hpp>
@@ -237,8 +236,7 @@ private:
 };
 
 std::string text_of(const request& what, const admin_address& to, const std::string& token) {
-  auto text = what.method + ' ' + understudy::web::target_text({what.path, what.query})
-              + " HTTP/1.1\r\nHost: " + host_and_port(to.at)
+  auto text = what.method + ' ' + what.target() + " HTTP/1.1\r\nHost: " + host_and_port(to.at)
               + "\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: "
               + std::to_string(what.body.size()) + "\r\n";
   if (!token.empty())

@@ -54,7 +54,7 @@ private:
   using item_taker = std::function<void(std::uint64_t, const nlohmann::json&)>;
 
   exit_code get() {
-    auto what = read_request("/kv/" + told_.keys.key);
+    auto what = read_request("/kv/").about(told_.keys.key);
     what.takes_bytes = true;
     const auto got = asker_.ask(told_.addresses, what);
     if (!got)
@@ -64,7 +64,7 @@ private:
   }
 
   exit_code put() {
-    auto what = request_for("PUT", "/kv/" + told_.keys.key);
+    auto what = request_for("PUT", "/kv/").about(told_.keys.key);
     if (told_.keys.ttl)
       what.query.emplace_back("ttl", nlohmann::json(*told_.keys.ttl).dump());
     auto value = told_.keys.value ? told_.keys.value : read_value();
@@ -76,7 +76,7 @@ private:
 
   exit_code erase() {
     if (!told_.keys.is_prefix)
-      return write(request_for("DELETE", "/kv/" + told_.keys.key), "deleted (entry {index})");
+      return write(request_for("DELETE", "/kv/").about(told_.keys.key), "deleted (entry {index})");
     auto what = request_for("POST", "/clear");
     what.body = nlohmann::json{{"prefix", told_.keys.key}}.dump();
     return write(std::move(what), "deleted {erased} keys (entry {index})");

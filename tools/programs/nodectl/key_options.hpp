@@ -46,6 +46,11 @@ struct key_options {
 
 namespace detail {
 
+/// Refuses the value of an unset variable, where it would act like an omitted argument or like 0.
+[[nodiscard]] inline std::string complaint_if_empty(const std::string& text) {
+  return text.empty() ? "must not be empty" : "";
+}
+
 /// Adds an option with a decimal number. CLI11 would also take negative and octal numbers.
 inline CLI::Option* add_number(CLI::App& command, const char* name,
                                std::optional<std::uint64_t>& to, const char* help) {
@@ -84,7 +89,8 @@ inline void add_key_commands(CLI::App& app, key_options& o, std::uint32_t& count
       "VALUE", [&o](const std::string& value) { o.value = value; }, "the value");
   put->add_option_function<double>(
          "--ttl", [&o](double seconds) { o.ttl = seconds; }, "time until the key is deleted")
-      ->type_name("SECONDS");
+      ->type_name("SECONDS")
+      ->check(complaint_if_empty);
   erase->add_flag("--prefix", o.is_prefix, "delete all keys that begin with KEY")
       ->excludes("--if-revision");
   list->add_flag("--values", o.with_values, "also print the values");

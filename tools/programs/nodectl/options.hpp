@@ -16,11 +16,13 @@
 #include "data_options.hpp"
 #include "exit_code.hpp"
 #include "key_options.hpp"
+#include "standard_streams.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -50,6 +52,12 @@ struct options {
   data_options data = {};
   bool uses_http = false; ///< the command goes to the HTTP ports of the node program
 
+  /// Returns true if the command sends no request.
+  [[nodiscard]] bool needs_only_files() const {
+    return command == "verify" || command == "restore" || command == "recover"
+           || command == "rescue";
+  }
+
   /// Returns the option that has `addresses`.
   [[nodiscard]] std::string address_option() const { return uses_http ? "--http" : "--admin"; }
 };
@@ -57,6 +65,9 @@ struct options {
 [[nodiscard]] inline std::chrono::milliseconds as_duration(double seconds) {
   return std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>{seconds});
 }
+
+/// Returns the value of an environment variable, or null.
+using environment = std::function<const char*(const char*)>;
 
 /// The parsed command line: options to run with, or a text to print before the program ends.
 struct command_line {
@@ -74,6 +85,11 @@ inline constexpr double timeout_max = 60; // the maximum that a node accepts
 
 inline constexpr std::string_view footer = R"(
 NAME is the name of a member, or its id if several members have the name.
+FILE can be - for the standard output of backup, save and rescue, or the standard input of verify.
+
+ENVIRONMENT
+  NODECTL_ADMIN, NODECTL_HTTP, NODECTL_TOKEN_FILE and NODECTL_AUTHORITY are the defaults of the
+  options with these names.
 
 EXAMPLES
   nodectl --admin 127.0.0.1:9081,127.0.0.1:9082,127.0.0.1:9083 status
@@ -87,6 +103,7 @@ EXAMPLES
   nodectl --admin 127.0.0.1:9081,127.0.0.1:9082 backup monday.backup
   nodectl --admin 127.0.0.1:9081 history --actor order/acme/
   nodectl --admin 127.0.0.1:9081 backup --before 1742 earlier.backup
+  nodectl --admin 127.0.0.1:9081 backup - | gzip > monday.backup.gz
   nodectl verify monday.backup
   nodectl restore monday.backup --name a --data /var/lib/a --listen 127.0.0.1:7001
   nodectl --admin 127.0.0.1:9084 save d.left
@@ -106,8 +123,10 @@ EXIT STATUS
   3   No node replied, or the outcome is unknown. Admin requests can be repeated safely,
       except for call and send.
   4   The key, actor or message does not exist, or --if-revision does not hold.
+  5   For health: the cluster has a leader, but a member is silent or not ready.
+  6   For health: the cluster has no leader.
 
-docs/operating.md is the complete manual.
+docs/README.md is the complete manual.
 )";
 
 /// Returns the list for `settings --help`. The node validates changes, because it may be of a newer
@@ -162,17 +181,39 @@ inline void check_address(const std::string& text, const options& o,
     complain("begin the address with https://, or with http:// for an unencrypted connection");
 }
 
-/// Returns one text for each invalid option.
-[[nodiscard]] inline std::vector<std::string> complaints(const options& o) {
-  std::vector<std::string> found;
+/// Checks the files of a backup or a recovery.
+inline void check_files(const options& o, std::vector<std::string>& found) {
+  if ((o.command == "restore" && o.file == standard_stream)
+      || std::ranges::count(o.paths, standard_stream) > 0)
+    found.push_back(o.command + " cannot read the standard input; write ./- for a file named -");
+  for (std::size_t i = 1; i < o.node_options.size(); ++i)
+    if (const auto& name = o.node_options[i - 1];
+        o.node_options[i].empty()
+        && (name == "--data" || name == "--understudy.directory" || name.starts_with("--config")))
+      found.push_back(name + " must not be empty, or the restored data would end with the process");
+}
+
+/// Refuses `--name=`. CLI11 would set a flag such as `--force`, or take the next word as the value.
+inline void check_words(const std::vector<std::string>& words, std::vector<std::string>& found) {
+  for (const auto& word : words) {
+    if (word == "--")
+      return;
+    if (word.starts_with("--") && word.find('=') + 1 == word.size())
+      found.push_back("the value of " + word + " must not be empty");
+  }
+}
+
+/// Adds a complaint for each invalid option.
+inline void check_options(const options& o, std::vector<std::string>& found) {
   const auto* row = understudy::web::find_admin_request(o.command);
-  if (o.addresses.empty() && (row || o.command == "top" || is_data_command(o.command)))
+  if (o.addresses.empty() && !o.uses_http && !o.needs_only_files())
     found.emplace_back("--admin is missing; set it to the HOST:PORT of a node's admin API");
   if (o.addresses.empty() && o.uses_http)
     found.emplace_back("--http is missing; set it to the HOST:PORT of a node's HTTP API");
   for (const auto& at : o.addresses)
     check_address(at, o, found);
   understudy::web::check_file("--authority", o.authority, found);
+  check_files(o, found);
   if (!(o.interval >= 0.1 && o.interval <= 3'600))
     found.push_back("--interval must be from 0.1 to 3600 seconds, but is "
                     + std::to_string(o.interval));
@@ -181,7 +222,6 @@ inline void check_address(const std::string& text, const options& o,
                     + std::to_string(o.timeout));
   if (row && row->command.at_one_node && o.node.empty() && o.addresses.size() > 1)
     found.push_back(o.command + " needs the NAME of a node, because --admin has several addresses");
-  return found;
 }
 
 [[nodiscard]] inline std::vector<std::string> commands_of(const CLI::App& app) {
@@ -230,21 +270,18 @@ inline void add_parameter(CLI::App& command, const understudy::web::admin_parame
                           options& o) {
   using understudy::web::parameter_kind;
   const auto add = [&](const std::string& value) { o.query.emplace_back(p.name, value); };
-  const auto add_name = [add](const std::string& name) {
-    if (!name.empty())
-      add(name);
-  };
   const auto add_names = [add](const auto& names) { std::ranges::for_each(names, add); };
   const auto add_number = [add](std::uint32_t number) { add(std::to_string(number)); };
   switch (p.kind) {
   case parameter_kind::member:
   case parameter_kind::successor:
   case parameter_kind::text:
-    command.add_option_function<std::string>(p.option, add_name, p.help);
+    command.add_option_function<std::string>(p.option, add, p.help)->check(complaint_if_empty);
     break;
   case parameter_kind::members:
     command.add_option_function<std::vector<std::string>>(p.option, add_names, p.help)
         ->type_name("NAME")
+        ->check(complaint_if_empty)
         ->allow_extra_args(false);
     break;
   case parameter_kind::number:
@@ -259,9 +296,7 @@ inline void add_parameter(CLI::App& command, const understudy::web::admin_parame
 }
 
 inline void add_file(CLI::App& command, const char* help, options& o) {
-  command.add_option("FILE", o.file, help)->required()->check([](const std::string& path) {
-    return path.empty() ? "must not be empty" : "";
-  });
+  command.add_option("FILE", o.file, help)->required()->check(complaint_if_empty);
 }
 
 /// Adds a command for each row of the table. A row with settings extends an earlier row's command.
@@ -284,15 +319,67 @@ inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::strin
           ->excludes("--before-failure");
     }
     if (row.command.view == reply_view::remains)
-      command.add_option("FILE", o.file, "the new file, which must not exist")->required();
+      add_file(command, "the new file, which must not exist", o);
     if (row.command.at_one_node)
-      command.add_option("NAME", o.node, "name or id of the member");
+      command.add_option("NAME", o.node, "name or id of the member")->check(complaint_if_empty);
+    if (row.command.view == reply_view::members)
+      command.add_flag("--json", o.keys.as_json, "print the most current status as a JSON object");
   }
 }
 
 inline void add_addresses(CLI::App& app, const char* name, std::vector<std::string>& to,
                           const char* help) {
-  app.add_option(name, to, help)->type_name("HOST:PORT")->delimiter(',')->allow_extra_args(false);
+  app.add_option(name, to, help)->type_name("HOST:PORT")->allow_extra_args(false);
+}
+
+/// Splits the values of `--admin` or `--http` at their commas, and keeps the empty parts.
+[[nodiscard]] inline std::vector<std::string>
+split_addresses(const std::vector<std::string>& lists) {
+  std::vector<std::string> all;
+  for (const auto& list : lists) {
+    all.emplace_back();
+    for (const char c : list)
+      if (c == ',')
+        all.emplace_back();
+      else
+        all.back() += c;
+  }
+  return all;
+}
+
+/// Chooses the port of the command, and takes the missing options from the environment. Returns the
+/// names of the variables that it has used.
+[[nodiscard]] inline std::string choose_nodes(const CLI::App& app, const environment& variable,
+                                              std::vector<std::string> http_addresses, options& o,
+                                              std::vector<std::string>& found) {
+  const auto value_of = [&](const char* name) -> std::string {
+    const char* value = variable && !o.needs_only_files() ? variable(name) : nullptr;
+    return value ? value : "";
+  };
+  std::string used;
+  const auto take = [&](const std::string& option, const char* name, std::string& to) {
+    if (app.count(option) > 0 || value_of(name).empty())
+      return;
+    to = value_of(name);
+    used += (used.empty() ? "" : ", ") + std::string{name};
+  };
+  const bool has_only_http = app.count("--admin") == 0 && value_of("NODECTL_ADMIN").empty()
+                             && !value_of("NODECTL_HTTP").empty();
+  o.uses_http = is_key_command(o.command)
+                && (!is_data_command(o.command) || !http_addresses.empty() || has_only_http);
+  auto lists = o.uses_http ? std::move(http_addresses) : o.addresses;
+  if (lists.empty())
+    take(o.address_option(), o.uses_http ? "NODECTL_HTTP" : "NODECTL_ADMIN", lists.emplace_back());
+  const bool is_implied = !used.empty();
+  o.addresses = split_addresses(lists);
+  // The only address that is left may not be the one that the operator has in mind.
+  const bool has_gap = std::erase(o.addresses, "") > 0;
+  if (o.command == "leave" && o.node.empty() && o.addresses.size() == 1 && (has_gap || is_implied))
+    found.push_back(std::string{"leave needs the NAME of a node, because --admin "}
+                    + (has_gap ? "has an empty address" : "is not on the command line"));
+  take("--token-file", "NODECTL_TOKEN_FILE", o.token_file);
+  take("--authority", "NODECTL_AUTHORITY", o.authority);
+  return used;
 }
 
 inline void add_connection_options(CLI::App& app, options& o) {
@@ -326,7 +413,8 @@ inline void add_file_commands(CLI::App& app, options& o) {
   restore
       ->add_option("--program", o.program,
                    "your service; default: the node program in nodectl's directory")
-      ->type_name("FILE");
+      ->type_name("FILE")
+      ->check(complaint_if_empty);
   restore->add_option("NODE_OPTION", o.node_options, "options of the program, such as --data DIR");
   restore->positionals_at_end()->footer(
       "Runs the program with --recover FILE and all arguments after FILE, in place of nodectl.\n"
@@ -342,12 +430,15 @@ inline void add_file_commands(CLI::App& app, options& o) {
       ->required();
   add_file(*rescue, "the new file, which must not exist", o);
   for (auto* command : {recover, rescue})
-    command->add_option("PATH", o.paths, "files from save, or directories of nodes")->required();
+    command->add_option("PATH", o.paths, "files from save, or directories of nodes")
+        ->required()
+        ->check(complaint_if_empty);
 }
 
 } // namespace detail
 
-[[nodiscard]] inline command_line read_command_line(int argc, const char* const* argv) {
+[[nodiscard]] inline command_line read_command_line(int argc, const char* const* argv,
+                                                    const environment& variable = {}) {
   command_line result;
   auto& o = result.options;
   std::vector<std::string> settings;
@@ -360,13 +451,14 @@ inline void add_file_commands(CLI::App& app, options& o) {
   app.require_subcommand(0, 1); // `explain` reports a missing or misspelt command
   detail::add_addresses(app, "--admin", o.addresses,
                         "admin APIs of one or more nodes, separated by commas;\n"
-                        "if a node does not reply, nodectl asks the next one;\n"
+                        "nodectl skips a node that is silent for a second;\n"
                         "use https://HOST:PORT for a port with TLS");
   detail::add_addresses(app, "--http", http_addresses,
                         "HTTP APIs of nodes, in the form of --admin; for get,\n"
                         "put, delete, list and watch");
   detail::add_connection_options(app, o);
   detail::add_top(app, o);
+  app.add_subcommand("health", "report by the exit status whether the cluster is healthy");
   detail::add_admin_requests(app, o, settings);
   detail::add_file_commands(app, o);
   detail::add_key_commands(app, o.keys, o.count);
@@ -395,16 +487,18 @@ inline void add_file_commands(CLI::App& app, options& o) {
     return result;
   o.command = app.get_subcommands().front()->get_name();
   std::erase(o.node_options, "--"); // a customary separator, which CLI11 keeps after FILE
-  o.uses_http
-      = is_key_command(o.command) && !(is_data_command(o.command) && http_addresses.empty());
-  if (o.uses_http)
-    o.addresses = std::move(http_addresses);
-  auto found = detail::complaints(o);
+  std::vector<std::string> found;
+  const auto variables = detail::choose_nodes(app, variable, std::move(http_addresses), o, found);
+  if (o.command != "restore") // its program checks the words after FILE
+    detail::check_words({argv + 1, argv + argc}, found);
+  detail::check_options(o, found);
   detail::read_data_arguments(o.command, o.data, o.keys.is_escaped, found);
   if (o.uses_http)
     detail::read_key_arguments(o.command, o.keys, found);
   for (const auto& one : settings)
     detail::read_setting(one, o.settings, found);
+  if (!found.empty() && !variables.empty())
+    found.push_back("the environment sets " + variables);
   std::string text;
   for (const auto& complaint : found)
     text += "nodectl: " + complaint + '\n';

@@ -10,9 +10,11 @@
 
 #include "backup_contents.hpp"
 #include "options.hpp"
+#include "standard_streams.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <ostream>
 #include <string>
 #include <vector>
 
@@ -21,7 +23,7 @@ namespace nodectl {
 /// Writes the entries before `told.before` to `told.file`, and returns a report. `all` has the data
 /// of `told.paths`. The newest log has every committed entry that any of them has.
 [[nodiscard]] inline understudy::expected<std::string>
-rescue(const std::vector<understudy::remains>& all, const options& told) {
+rescue(const std::vector<understudy::remains>& all, const options& told, std::ostream& out) {
   using understudy::errc;
   const understudy::log_index failed{told.before};
   const auto name = "entry " + std::to_string(told.before);
@@ -39,7 +41,7 @@ rescue(const std::vector<understudy::remains>& all, const options& told) {
       newest = i;
   }
   return backup_before(all[newest], failed).and_then([&](const understudy::remains& backup) {
-    return save_remains(backup, told.file).map([&] {
+    return write_remains(backup, told.file, understudy::if_exists::refuse, out).map([&] {
       return "saved " + told.paths[newest] + " up to " + last_entry_of(backup)
              + ", without entries " + std::to_string(told.before) + " to "
              + std::to_string(all[newest].last().index.value);
@@ -59,8 +61,10 @@ rescue(const std::vector<understudy::remains>& all, const options& told) {
 }
 
 /// Writes the entries of a backup before `told.before` to `told.file`, and returns a report.
-[[nodiscard]] inline understudy::expected<std::string>
-go_back(const understudy::remains& all, const options& told, understudy::if_exists then) {
+[[nodiscard]] inline understudy::expected<std::string> go_back(const understudy::remains& all,
+                                                               const options& told,
+                                                               understudy::if_exists then,
+                                                               std::ostream& out) {
   const understudy::log_index first{told.before};
   std::uint64_t later = 0;
   const auto count = [&](const understudy::entry& e) {
@@ -72,7 +76,7 @@ go_back(const understudy::remains& all, const options& told, understudy::if_exis
       .and_then([&] { return backup_before(all, first); })
       .and_then([&](understudy::remains backup) {
         backup.failed.reset();
-        return save_remains(backup, told.file, then).map([&] {
+        return write_remains(backup, told.file, then, out).map([&] {
           return "saved up to " + last_entry_of(backup) + ", without entry "
                  + std::to_string(told.before) + " and " + std::to_string(later)
                  + (later == 1 ? " later command" : " later commands");

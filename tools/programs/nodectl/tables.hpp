@@ -78,6 +78,11 @@ namespace detail {
   return rank(a) < rank(b);
 }
 
+/// `all` must not be empty.
+[[nodiscard]] inline const nlohmann::json& most_current(const std::vector<nlohmann::json>& all) {
+  return *std::ranges::max_element(all, knows_less);
+}
+
 inline void add_remark(std::string& to, const std::string& what) {
   if (!what.empty())
     to += (to.empty() ? "" : "; ") + what;
@@ -214,6 +219,15 @@ struct member_view {
   return lines;
 }
 
+/// Returns a line with the members whose data ends with their process, if there are any.
+[[nodiscard]] inline std::string memory_line(const nlohmann::json& status) {
+  std::string names;
+  for (const auto& m : items_in(status, "members"))
+    if (part_in(m, "durable") == false)
+      names += (names.empty() ? "" : ", ") + called(m);
+  return names.empty() ? names : "in memory only, without a directory: " + names + '\n';
+}
+
 /// Returns a line about the loss of a zone, if `reply` has one.
 [[nodiscard]] inline std::string survival_line(const nlohmann::json& reply) {
   const auto zones = part_in(reply, "zones");
@@ -260,7 +274,7 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
 [[nodiscard]] inline std::string status_table(const std::vector<nlohmann::json>& all) {
   if (all.empty())
     return {};
-  const auto& best = *std::ranges::max_element(all, detail::knows_less);
+  const auto& best = detail::most_current(all);
   std::vector<std::vector<std::string>> rows{
       {"name", "role", "rank", "lag", "version", "address", "remarks"}};
   std::vector<std::string> listed;
@@ -292,7 +306,7 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
       if (text_in(d, "id") != text_in(s, "id"))
         text += called(s) + " differs from " + called(d) + " in entries " + text_in(d, "first")
                 + " to " + text_in(d, "last") + '\n';
-  text += detail::survival_line(best);
+  text += detail::memory_line(best) + detail::survival_line(best);
   if (const auto zone = text_in(best, "leader_zone"); !zone.empty())
     text += "the leader should be in " + zone + '\n';
   for (const auto& wish : detail::texts_in(best, "unmet_wishes"))

@@ -56,11 +56,13 @@ private:
       complaints_.clear();
       return events.read(part, [this](const sent_event& one) { return take(one); });
     };
-    const auto got = nodes_.ask(at, {.method = "GET",
-                                     .path = "/admin/data/topics/" + told_.data.name.value_or(""),
-                                     .query = {{"member", told_.data.member}, {"after", after_}},
-                                     .timeout = silence_max,
-                                     .on_stream = on_part});
+    const auto got
+        = nodes_.ask(at, request{.method = "GET",
+                                 .path = "/admin/data/topics/",
+                                 .query = {{"member", told_.data.member}, {"after", after_}},
+                                 .timeout = silence_max,
+                                 .on_stream = on_part}
+                             .about(told_.data.name.value_or("")));
     const auto complaint = got.succeeded() ? "nodectl: " + at + ": the stream ended; resuming\n"
                                            : complaint_about(at, got);
     if (!is_over() && std::exchange(complaints_[at], complaint) != complaint)

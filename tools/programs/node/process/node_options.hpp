@@ -28,7 +28,7 @@ EXAMPLES
       expect = 3
       seed   = ["a.example:7000", "b.example:7000", "c.example:7000"]
 
-  docs/operating.md is the complete manual.
+  docs/README.md is the complete manual.
 )";
 
 [[nodiscard]] inline understudy::service_options default_options() {
