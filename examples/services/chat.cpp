@@ -31,6 +31,8 @@ using room_list = st::map<std::pair<std::int64_t, std::string>, std::string>;
 struct rooms : understudy::as_member<1, st::mailboxes, 4> {};
 struct lines : understudy::as_member<2, st::topics<say>> {};
 struct active : understudy::as_member<3, room_list, 2> {};
+/// This service was released without a `service_version`. A new service declares one: see
+/// docs/developing/combining.md.
 struct chat : understudy::combined<chat, rooms, lines, active> {};
 
 struct room {

@@ -46,6 +46,8 @@ struct goals : understudy::as_member<1, structures::counters<>, 2> {};
 struct reports : understudy::as_member<2, news> {};
 
 struct league : understudy::combined<league, goals, reports> {
+  using versions = understudy::service_version<1>;
+
   struct get_score {
     using reply = std::pair<std::int64_t, structures::topic_cursor>;
   };
