@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/mail.hpp>
+#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/node_faults.hpp>
 #include <understudy/understudy.hpp>
 

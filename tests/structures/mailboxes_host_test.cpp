@@ -328,7 +328,9 @@ TEST_CASE_FIXTURE(hosting, "a gate that delays one submitted command delays no o
   post("k/b");
   gate_error = errc::overloaded;
   gate = [](const command& what) { return what.body.text().find("slow") == std::string::npos; };
-  end("k/a", {.command = bytes{"slow"}});
+  mail::timed_result slow;
+  slow.command = bytes{"slow"};
+  end("k/a", slow);
   end("k/b");
   for (int i = 0; i < 4; ++i)
     run(1s);

@@ -19,7 +19,7 @@ using disk_writes::text;
 TEST_CASE("synced data survives a crash") {
   simulated_disk disk;
   random_stream random{1};
-  disk.write(entries(1, 1, 2, 1));
+  REQUIRE(disk.write(entries(1, 1, 2, 1)));
   CHECK(disk.stored().last == log_position{});
   REQUIRE(disk.sync());
   CHECK(disk.stored().last == log_position{{2}, {1}});
@@ -32,9 +32,9 @@ TEST_CASE("of what is not synced any beginning of the log may survive, and any b
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     simulated_disk disk;
     random_stream random{seed};
-    disk.write(entries(1, 1, 2, 1));
+    REQUIRE(disk.write(entries(1, 1, 2, 1)));
     REQUIRE(disk.sync());
-    disk.write(entries(2, 3, 4, 2));
+    REQUIRE(disk.write(entries(2, 3, 4, 2)));
     auto truncation = entries(3, 4, 4, 3);
     truncation.keep = log_index{3};
     disk.begin(truncation); // the writer has not reached it
@@ -54,7 +54,7 @@ TEST_CASE("unsynced data that survived one crash may be lost in the next") {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     simulated_disk disk;
     random_stream random{seed};
-    disk.write(entries(1, 1, 2, 1));
+    REQUIRE(disk.write(entries(1, 1, 2, 1)));
     static_cast<void>(disk.crash(random));
     if (text(disk.recover()) != "t1: 1 2")
       continue;
@@ -71,7 +71,7 @@ TEST_CASE("unsynced data that survived one crash may be lost in the next") {
 TEST_CASE("a write that was begun is written once") {
   simulated_disk disk;
   disk.begin(entries(1, 1, 1, 1));
-  disk.write(entries(1, 1, 1, 1));
+  REQUIRE(disk.write(entries(1, 1, 1, 1)));
   REQUIRE(disk.sync());
   random_stream random{1};
   CHECK_FALSE(disk.crash(random));
@@ -83,12 +83,12 @@ TEST_CASE("D5: a full disk takes ballots alone, and a crash leaves an old log wi
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
     simulated_disk disk;
     random_stream random{seed};
-    disk.write(entries(1, 1, 2, 1));
+    REQUIRE(disk.write(entries(1, 1, 2, 1)));
     REQUIRE(disk.sync());
     disk.be_full(true);
-    disk.write(entries(2, 3, 3, 2));
+    REQUIRE(disk.write(entries(2, 3, 3, 2)));
     CHECK(disk.sync().error().code == errc::storage_full);
-    disk.write({.write = {3}, .vote = ballot{{5}, {}}});
+    REQUIRE(disk.write({.write = {3}, .vote = ballot{{5}, {}}}));
     REQUIRE(disk.sync_ballot());
     CHECK(disk.stored().vote.term == term_number{5});
     CHECK(disk.stored().last == log_position{{2}, {1}});
@@ -104,7 +104,7 @@ TEST_CASE("D5: a full disk takes ballots alone, and a crash leaves an old log wi
 TEST_CASE("D5: a full disk can still store a ballot") {
   simulated_disk disk;
   disk.be_full(true);
-  disk.write({.write = {1}, .vote = ballot{{2}, {}}});
+  REQUIRE(disk.write({.write = {1}, .vote = ballot{{2}, {}}}));
   CHECK(disk.sync());
   CHECK(text(disk.recover()) == "t2:");
 }

@@ -115,7 +115,11 @@ Base* declarer_of(Result (Base::*)(output_archive&, Version...));
 
 /// The padding of a base can hide a further field, which then shows only in an aggregate.
 template <class T> consteval std::optional<std::size_t> inherited_bytes() {
-  if constexpr (requires { detail::declarer_of(&T::template serialize<output_archive>); }) {
+  // clang notices a private `serialize` only in the first form, and g++ only in the second.
+  if constexpr (requires {
+                  detail::declarer_of(&T::template serialize<output_archive>);
+                  detail::declarer_of(decltype(&T::template serialize<output_archive>){});
+                }) {
     using base = std::remove_pointer_t<decltype(detail::declarer_of(
         &T::template serialize<output_archive>))>;
     if constexpr (std::is_same_v<base, T> || std::is_empty_v<T>)
