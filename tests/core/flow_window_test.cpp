@@ -58,6 +58,14 @@ TEST_CASE("a long round trip opens the window within two rounds") {
   CHECK(it.play(2) >= 1'024);
 }
 
+TEST_CASE("a first item that waits behind the burst of another sender does not become the base") {
+  receiver it{.base = 1s, .cost = 1ms};
+  it.play(1, true, 1);
+  it.base = 1ms;
+  it.cost = 20ms;
+  CHECK(it.cost * static_cast<int>(it.play(20)) <= 3 * backlog);
+}
+
 TEST_CASE("at a long round trip, cheap bytes grow fourfold in each round") {
   receiver it{.base = 80ms, .cost = 1ms, .item_bytes = 500'000};
   CHECK(it.play(4) >= 32);

@@ -110,9 +110,11 @@ public:
     const auto took = std::max(now - ended.began, interval{1})
                       * static_cast<std::int64_t>(ended.size.items)
                       / static_cast<std::int64_t>(done);
-    // A lone item has no backlog. The first round of several items may be mostly backlog.
-    const auto base = ended.size.items == 1 ? std::min(took, known_.base ? known_.last : took)
-                                            : std::min(took, known_.base.value_or(backlog));
+    // A lone item has no backlog of its own. The first round may be mostly backlog, even that of
+    // other senders, and a full window would never correct such a base.
+    const auto base = ended.size.items == 1
+                          ? std::min(took, known_.base ? known_.last : backlog * 3 / 2)
+                          : std::min(took, known_.base.value_or(backlog));
     if (ended.open == 0)
       known_.spread.add(ended.size.items, ended.size.bytes, took);
     known_.base = base;
