@@ -322,6 +322,33 @@ TEST_CASE_FIXTURE(hosting,
   CHECK(unfit == unfitness::pool_clogged);
 }
 
+TEST_CASE_FIXTURE(hosting, "a host whose node lags gives up its names, unless it is the last one") {
+  const auto serve = [this](std::uint64_t further_lag) {
+    for (int i = 0; i < 60 && !unfit; ++i) {
+      lag += further_lag;
+      post("k/a");
+      if (runs("k/a"))
+        end("k/a");
+      run(500ms);
+    }
+  };
+  start_host(3);
+  serve(1);
+  CHECK_FALSE(unfit);
+  SUBCASE("it still lags") {
+    apply(mail::join{{2}, 1h});
+    serve(0);
+    CHECK(unfit == unfitness::node_lags);
+  }
+  SUBCASE("it has caught up") {
+    lag = 0;
+    run();
+    apply(mail::join{{2}, 1h});
+    serve(0);
+    CHECK_FALSE(unfit);
+  }
+}
+
 TEST_CASE_FIXTURE(hosting, "a gate that delays one submitted command delays no other result") {
   start_host(3);
   post("k/a");

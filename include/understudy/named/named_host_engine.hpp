@@ -56,6 +56,8 @@ public:
   // These flags keep the host from joining again: see `host_driver::on_unfit`.
   std::atomic<bool> is_unfit = false;
   std::atomic<bool> has_stalled = false; ///< until the node has applied all committed entries
+  std::atomic<bool> lags
+      = false; ///< as `has_stalled`, but the host joins if there is no other host
   /// While one of them is clogged, the host joins only if there is no other host.
   std::vector<std::weak_ptr<const blocking_pool>> pools;
   understudy::detail::state_check kinds; ///< precedes each snapshot of the node
@@ -229,6 +231,9 @@ private:
     } else if (why == unfitness::node_stalls) {
       warn("the node applies no entries, so all names move until it has caught up");
       plan_->admission->has_stalled = true;
+    } else if (why == unfitness::node_lags) {
+      warn("the node applies entries long after the leader, so all names move until it keeps up");
+      plan_->admission->lags = true;
     } else if (why == unfitness::machine_stopped
                && source.body->lives) { // a client continues at another node
       warn("the node's state machine has stopped, so all names move");
@@ -256,7 +261,7 @@ private:
   };
 }
 
-/// Clears `has_stalled` if the node soon applies all entries that are committed now.
+/// Clears `has_stalled` and `lags` if the node soon applies all entries that are committed now.
 inline void look_for_progress(const understudy::detail::call_source& at,
                               const std::shared_ptr<host_admission>& admission, interval deadline) {
   const auto ask_node = [route = at.route, deadline](const node_body& body, consistency how,
@@ -270,12 +275,12 @@ inline void look_for_progress(const understudy::detail::call_source& at,
                                               then(got->index);
                                           }});
   };
-  ask_node(*at.body, consistency::linearizable, {},
-           [=, weak = std::weak_ptr{at.body}](log_index last) {
-             if (const auto body = weak.lock())
-               ask_node(*body, consistency::session, last,
-                        [admission](log_index) { admission->has_stalled = false; });
-           });
+  ask_node(
+      *at.body, consistency::linearizable, {}, [=, weak = std::weak_ptr{at.body}](log_index last) {
+        if (const auto body = weak.lock())
+          ask_node(*body, consistency::session, last,
+                   [admission](log_index) { admission->has_stalled = admission->lags = false; });
+      });
 }
 
 /// Calls `join` unless the host would misread the data of a kind.
@@ -322,15 +327,18 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
   };
   if (!joins)
     return send();
-  if (!admission->has_clogged_pool())
+  if (admission->lags)
+    look_for_progress(plan->source, admission, std::chrono::milliseconds{250});
+  else if (!admission->has_clogged_pool())
     return check_types(plan, call.deadline, own, send);
   // A passing error makes the host ask again within a second.
-  own.call<mailboxes>(mail::get_usage{}, call.deadline,
-                      [=](const expected<answered<mail::usage>>& got) {
-                        if (got && got->value.hosts == 0)
-                          return check_types(plan, call.deadline, own, send);
-                        own.take_result(fail(errc::busy, "abandoned handlers fill a pool"));
-                      });
+  own.call<mailboxes>(
+      mail::get_usage{}, call.deadline, [=](const expected<answered<mail::usage>>& got) {
+        if (got && got->value.hosts == 0)
+          return check_types(plan, call.deadline, own, send);
+        own.take_result(
+            fail(errc::busy, admission->lags ? "the node lags" : "abandoned handlers fill a pool"));
+      });
 }
 
 } // namespace detail

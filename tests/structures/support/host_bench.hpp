@@ -103,8 +103,7 @@ public:
         const auto answers = encode_query<structures::mailboxes>(mail::read_answers{});
         if (asked && holds_answers && asked->body.text().front() == answers.text().front())
           return false;
-        return asked ? asked->at_least <= now.index && !is_stalled
-                     : !delays(std::get<command>(one.what));
+        return asked ? has_entry_for(*asked) && !is_stalled : !delays(std::get<command>(one.what));
       });
       if (next == calls.end())
         return;
@@ -179,6 +178,7 @@ public:
   errc gate_error = errc::rejected;
   bool is_stalled = false;    ///< no query gets a reply
   bool holds_answers = false; ///< only the queries of the sender get no reply
+  std::uint64_t lag = 0;      ///< entries by which the replies to queries are older than the log
   bool is_on_client = false;
   std::uint32_t used = 1; ///< the version of the service
   int pool_places = 0;
@@ -188,6 +188,10 @@ public:
   std::optional<mail::host> host;
 
 private:
+  [[nodiscard]] bool has_entry_for(const query& asked) const {
+    return asked.consistency == consistency::linearizable || asked.at_least + lag <= now.index;
+  }
+
   expected<reply> answer(const request_body& what) {
     const auto as_reply = [this](const bytes& body) { return reply{body, now.index}; };
     if (next_error != errc::none)
@@ -196,7 +200,8 @@ private:
       const auto newest = encode_query<structures::mailboxes>(mail::take_full{}).text().front();
       if (lacks_take_full && asked->body.text().front() == newest)
         return fail(errc::undecodable, "from the test");
-      return answer_query(machine, asked->body, {now.index, now.stamp}, used).map(as_reply);
+      return answer_query(machine, asked->body, {now.index, now.stamp}, used)
+          .map([this](const bytes& body) { return reply{body, {now.index.value - lag}}; });
     }
     const auto& body = std::get<command>(what).body;
     if (body.size() > std::size_t{1} << 20) {

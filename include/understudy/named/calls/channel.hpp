@@ -53,8 +53,11 @@ public:
             std::move(then));
   }
 
-  template <class Q, class Then> void ask_leader(const Q& what, interval deadline, Then then) {
-    open<Q>(query{encode_query<mailboxes>(what)}, deadline, std::move(then));
+  /// Asks a linearizable query. `where` may be `only_at_leader`.
+  template <class Q, class Then>
+  void ask_leader(const Q& what, interval deadline, Then then, log_index where = {}) {
+    open<Q>(query{encode_query<mailboxes>(what), consistency::linearizable, where}, deadline,
+            std::move(then));
   }
 
 private:

@@ -77,6 +77,7 @@ public:
   }
 
   [[nodiscard]] instant step(instant now) {
+    in_.calls.step(now);
     const auto lease_wake = follow_lease(now);
     const auto update_wake = update_.step(now);
     life_.step(now);
@@ -84,6 +85,8 @@ public:
       give_up(detail::unfitness::lacks_threads, now);
     if (intake_.is_stalled(held_since_))
       give_up(detail::unfitness::node_stalls, now);
+    if (intake_.lags())
+      give_up(detail::unfitness::node_lags, now);
     look_at_clog(now);
     slots_.close_surplus(now);
     if (slots_.must_vacate(now))

@@ -26,6 +26,11 @@ public:
   /// Returns the highest index of all replies.
   [[nodiscard]] log_index index() const { return index_; }
 
+  /// Returns the time that the newest command has taken.
+  [[nodiscard]] interval command_time() const { return command_time_; }
+
+  /// Takes the time at which the following calls begin.
+  void step(instant now) { now_ = now; }
   void lose() { is_lost_ = true; }
 
   void on_machine_stopped() {
@@ -36,7 +41,9 @@ public:
   void call(request_body what, interval deadline, taker then) override {
     const bool is_query = std::holds_alternative<query>(what);
     driver_.call(std::move(what), deadline,
-                 [this, is_query, then = std::move(then)](const expected<reply>& got, instant now) {
+                 [this, is_query, began = now_, then = std::move(then)](const expected<reply>& got,
+                                                                        instant now) {
+                   command_time_ = is_query ? command_time_ : now - began;
                    got ? on_index(got->index) : on_error(got.error().code, is_query);
                    if (!is_lost_)
                      then(got, now);
@@ -68,6 +75,8 @@ private:
   mail::host_driver& driver_;
   bool is_on_node_;
   log_index index_ = {};
+  instant now_ = {};
+  interval command_time_{0};
   bool is_lost_ = false;
 };
 

@@ -41,7 +41,13 @@ struct lease_state {
 };
 
 /// The reason why a process cannot serve names.
-enum class unfitness : std::uint8_t { lacks_threads, node_stalls, machine_stopped, pool_clogged };
+enum class unfitness : std::uint8_t {
+  lacks_threads,
+  node_stalls,
+  machine_stopped,
+  pool_clogged,
+  node_lags
+};
 
 } // namespace understudy::structures::detail
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Reads the slots and the messages of a host, and notices if its node applies no entries.
+/// Reads the slots and the messages of a host, and notices if its node stalls or lags.
 ///
 /// One reader stays at the newest message, so the host sees a caller behind any backlog. It skips
 /// the messages of a full lane. A second reader fetches them when that lane has space.
@@ -15,6 +15,7 @@
 
 #include <understudy/following/log_follower.hpp>
 #include <understudy/named/host/claims.hpp>
+#include <understudy/named/host/lag.hpp>
 #include <understudy/named/host/trials.hpp>
 #include <understudy/named/host/work_query.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
@@ -43,9 +44,12 @@ public:
            >= std::max(replied_at_, held_since) + std::max(in_.terms.lease * 3 / 2, stall_min);
   }
 
+  [[nodiscard]] bool lags() const { return lag_.must_leave(); }
+
   void step(instant now) {
     if (slots_.leaves())
       return;
+    lag_.step(now);
     if (newest_.is_free(now))
       read_newest(now);
     if (!gaps_.empty() && skipped_.is_free(now))
@@ -92,6 +96,7 @@ private:
   }
 
   bool on_newest(work_reply& got, instant now) {
+    lag_.on_poll(newest_.index(), now);
     seen_ = got.seen;
     in_.version = std::max(in_.version, got.version); // the reply to a raise can come first
     in_.taken = newest_.index();
@@ -245,6 +250,7 @@ private:
   host_claims& claims_;
   fatal_trial_log fatal_trials_{in_};
   work_query query_{in_};
+  host_lag lag_{in_};
   understudy::detail::log_follower newest_{in_.calls,
                                            {.probe = encode_query<mailboxes>(mail::read_states{}),
                                             .deadline = in_.terms.lease / 2,
