@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write a snapshot. Its status has the reason."
 
+      - alert: UnderstudyDiskStalls
+        expr: understudy_disk_slow == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is very slow, or hangs. Fix or replace its volume."
+
       - alert: UnderstudySlowDisk
         expr: histogram_quantile(0.99, rate(understudy_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 10m

@@ -292,6 +292,19 @@ tests:
             exp_annotations:
               summary: The slowest 1 % of the syncs on a take over 175ms. Check its disk.
 
+  - name: a disk that hangs fires, although none of its syncs ends
+    interval: 1m
+    input_series:
+      - {series: 'understudy_disk_slow{job="understudy",instance="a"}', values: 0 1 1 0}
+    alert_rule_test:
+      - alertname: UnderstudyDiskStalls
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a}
+            exp_annotations:
+              summary: The disk of a is very slow, or hangs. Fix or replace its volume.
+      - {alertname: UnderstudyDiskStalls, eval_time: 3m, exp_alerts: []}
+
   - name: a full disk fires until it has space
     interval: 1m
     input_series:

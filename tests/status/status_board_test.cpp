@@ -274,6 +274,21 @@ TEST_CASE("a restarted node without a leader names the voters that it waits for"
   CHECK(board.read().awaited_voters.empty());
 }
 
+TEST_CASE("a node waits for no voters that run, and names its slow disk") {
+  status_board board{{4}};
+  write(board, {.newest = {{4}, four()}, .slow_sync_time = std::chrono::milliseconds{700}}, 10);
+  board.update([](status_notes& notes) { notes.sees_election = true; });
+  CHECK(why_not_ready(board.read())
+        == "this node knows no leader, although a majority of the voters runs; its disk is slow: "
+           "a sync has taken 700 ms");
+  auto view = view_of(four());
+  view.slow_sync_time = std::chrono::seconds{20};
+  write(board, view);
+  CHECK(problem_of(board.read()) == "its disk hangs: a sync has taken 20000 ms");
+  board.update([](status_notes& notes) { notes.disk_full = true; });
+  CHECK(problem_of(board.read()) == "its disk is full");
+}
+
 TEST_CASE("a node that has lost its leader during a change names both groups of voters") {
   auto in = *four();
   in.outgoing = in.voters;

@@ -29,7 +29,7 @@ namespace understudy::web {
       {"Member", "id:string name:string address:string zone:string rank:integer role:string "
                  "present:boolean pinned:boolean stopping:boolean protocol_version:integer "
                  "machine_version:integer match:integer in_contact:boolean replies?:boolean|null"
-                 " report?:MemberReport"},
+                 " durable:boolean report?:MemberReport"},
       {"MemberReport",
        "role:string applied:integer problem:string why_not_voter:string remarks?:[string]"},
       {"Trouble", "error:string detail:string", true},

@@ -33,6 +33,7 @@ namespace detail {
           {"present", m.status == understudy::standing::present},
           {"pinned", m.pinned},
           {"stopping", m.stopping},
+          {"durable", m.durable},
           {"protocol_version", m.protocol_version},
           {"machine_version", m.machine_version},
           {"match", m.match.value},

@@ -27,7 +27,9 @@
 #include <understudy/core/snapshot.hpp>
 #include <understudy/core/tools/flat_variant.hpp>
 
+#include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -61,7 +63,7 @@ enum class verdict : std::uint8_t {
   granted = 0,
   refused = 1,      ///< the voter chose another candidate, or the request is out of date
   newer_log = 2,    ///< the voter's own log is newer
-  hears_leader = 3, ///< the voter still has contact with a leader (thesis §4.2.3)
+  hears_leader = 3, ///< not now: the voter has a leader (thesis §4.2.3), or is storing a vote
   removed = 4,      ///< a committed configuration shows that the candidate was removed
 };
 
@@ -89,6 +91,7 @@ struct append_entries {
 };
 
 /// The reply to `append_entries`. A node sends it only when the state that it confirms is durable.
+/// With a slow disk, an early reply that confirms less comes first.
 struct append_reply {
   term_number term;
   bool accepted = false;
@@ -106,6 +109,19 @@ struct append_reply {
   [[nodiscard]] log_position loading_hint() const { return {{}, term}; }
   /// Returns the hint of a sender that is loading because it reads or writes a snapshot.
   [[nodiscard]] log_position busy_hint() const { return {{}, term.next()}; }
+  /// Returns the hint of a sender whose syncs take `time`, which is at least a millisecond.
+  [[nodiscard]] log_position sync_hint(interval time) const {
+    return {{}, {term.next().value + static_cast<std::uint64_t>(time / hinted_unit)}};
+  }
+  /// Returns the time in a `sync_hint`, or 0 for any other hint.
+  [[nodiscard]] interval hinted_sync_time() const {
+    if (hint.index != log_index{} || hint.term <= term.next())
+      return interval{0};
+    const auto units = std::min<std::uint64_t>(hint.term.value - term.next().value, INT32_MAX);
+    return hinted_unit * static_cast<std::int64_t>(units);
+  }
+
+  static constexpr interval hinted_unit = std::chrono::milliseconds{1};
 
   void fields(auto visit) {
     visit(term, accepted, match, hint, stream, attempt, read_round, unfit);

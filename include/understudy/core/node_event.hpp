@@ -51,6 +51,8 @@ struct node_event {
     current_state,    ///< nothing has changed: a new subscriber has asked for the node's state
     process_ended,    ///< the process of `who` refuses connections; it can be a false alarm
     types_doubtful,   ///< a `serialize` omits a field, or a type differs from its recorded layout
+    storage_slow,     ///< the syncs of this node's disk are slow, or one of them hangs
+    storage_fast,     ///< the disk has recovered from `storage_slow`
   };
   kind what = kind::founded;
   member_id who = {};

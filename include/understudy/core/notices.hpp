@@ -185,6 +185,7 @@ struct peer_progress {
   bool loading = false;    ///< it is still loading its data
   bool busy = false;       ///< it loads or writes a snapshot, and must not receive the leadership
   std::uint64_t snapshot_bytes = 0; ///< that the leader has sent of its newest transfer
+  interval sync_time{0};            ///< of its disk (core/sync_time.hpp); 0: it is quick or unknown
 };
 
 /// The state of a node during a common founding, before a leader has written to its log.
@@ -236,6 +237,8 @@ struct core_view {
   bool replica_pauses = false; ///< the state machine loads or writes a snapshot
   /// Leading: the data ages from this time on, unless a quorum confirms the leadership again.
   instant fresh_until = instant::max();
+  interval slow_sync_time{0}; ///< of this node's disk, if it is reported as slow
+  bool needs_pull = false;    ///< the process was paused, so only a pull shows the age of the data
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -274,6 +277,7 @@ struct leader_hint {
   log_index commit = {}; ///< the source's commit index
   interval pause{0};  ///< time for which the source may hold the next request of an idle listener
   interval trails{0}; ///< as in `pull_reply`
+  interval waited{0}; ///< `heard` is too late by at most this time, if the reply was delayed
 };
 
 // -- membership monitor <-> raft core ------------------------------------------------------------

@@ -71,6 +71,9 @@ public:
     return received_ + static_cast<std::uint32_t>(awaited());
   }
 
+  /// Returns the time at which the next reply was allowed. A reply must be awaited.
+  [[nodiscard]] instant allowed_at() const { return allowed_at_.front(); }
+
   /// Returns the start of the wait for the next reply. A reply must be awaited.
   [[nodiscard]] instant waits_since() const { return std::max(allowed_at_.front(), heard_at_); }
 

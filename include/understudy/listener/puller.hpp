@@ -18,7 +18,8 @@
 ///
 /// A voter without recent contact with a leader also pulls. It may have lost its vote, which only a
 /// pull would reveal. An outgoing voter of a joint change pulls immediately, because the leader may
-/// stop sending to it when the change ends.
+/// stop sending to it when the change ends. After a pause of its process, a voter pulls until it
+/// knows the age of its data.
 
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/outbox.hpp>
@@ -32,6 +33,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -64,6 +66,7 @@ public:
     if (!stream_->is_next(m))
       return stream_.reset();
     const auto sent_by = std::min(now, timeout()); // this process may have been paused
+    const auto waited = sent_by - stream_->allowed_at();
     const auto asked_from = stream_->end();
     const bool is_first = stream_->is_new();
     const bool has_more = m.has_more();
@@ -93,10 +96,12 @@ public:
     }
     if (unstored_ == unstored || !has_more || size_.replies() == 1 || !can_stream_from(from))
       stream_.reset();
+    if (!m.leader || m.leader_silent >= options_.leaderless_after)
+      leaderless_at_[from] = now;
     note_leader(m.leader); // a refusing source may name the only usable source
     // Sent after the entries, because a new term makes the core forget the leader.
     out.tell(leader_hint{m.leader, m.term, sent_by - m.leader_silent, m.commit,
-                         in_reserve_ ? options_.idle_wait : interval{0}, m.trails});
+                         in_reserve_ ? options_.idle_wait : interval{0}, m.trails, waited});
   }
 
   void on(core_view& v, instant, outbox&) {
@@ -124,6 +129,7 @@ public:
   }
 
   void on(peer_lost& lost, instant now, outbox&) {
+    leaderless_at_.erase(lost.who);
     if (lost.gone)
       choice_.gone(lost.who, now);
     else
@@ -142,6 +148,7 @@ public:
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
+    look_for_election(now);
     if (view_.leads) {
       stream_.reset();
       unstored_ = 0;
@@ -174,8 +181,12 @@ public:
   [[nodiscard]] bool active(instant now) const {
     if (view_.leads)
       return false;
-    return !votes_ || !view_.leader || now >= view_.leader_heard + options_.leaderless_after;
+    return !votes_ || view_.needs_pull || !view_.leader
+           || now >= view_.leader_heard + options_.leaderless_after;
   }
+
+  /// Returns true if a majority of the voters runs, although it has lately reported no leader.
+  [[nodiscard]] bool sees_election() const { return sees_election_; }
 
   /// Returns the source of the last request; none before the first request.
   [[nodiscard]] member_id source() const { return source_; }
@@ -241,6 +252,13 @@ private:
     votes_ = lists(members_->voters);
     in_reserve_ = is_in_reserve(*members_, self_);
     choice_.update(*members_, last_leader_);
+  }
+
+  void look_for_election(instant now) {
+    std::erase_if(leaderless_at_,
+                  [&](const auto& one) { return now - one.second > 2 * options_.backoff_max; });
+    const auto runs = [&](member_id id) { return id == self_ || leaderless_at_.contains(id); };
+    sees_election_ = !leaderless_at_.empty() && members_ && detail::are_majority(*members_, runs);
   }
 
   void note_leader(member_id leader, instant heard = {}) {
@@ -380,6 +398,8 @@ private:
   generation last_ask_;
   member_id source_ = {};
   log_index source_commit_ = {};
+  std::map<member_id, instant> leaderless_at_; ///< the sources' last replies without a leader
+  bool sees_election_ = false;
   puller_counters counters_;
 };
 

@@ -70,6 +70,10 @@ namespace understudy {
     return "process_ended";
   case types_doubtful:
     return "types_doubtful";
+  case storage_slow:
+    return "storage_slow";
+  case storage_fast:
+    return "storage_fast";
   }
   return "unlisted";
 }
@@ -87,7 +91,7 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_event& e)
   return what == settings_differ || what == machine_failed || what == enter_failed
          || what == node_stopped || what == protocol_violation || what == evicted
          || what == storage_full || what == diverged || what == snapshot_warning
-         || what == types_doubtful;
+         || what == types_doubtful || what == storage_slow;
 }
 
 /// Returns the beginning of a node's log lines.

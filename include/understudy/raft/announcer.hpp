@@ -28,6 +28,7 @@ struct view_summary {
   log_index newest = {};    ///< index of the newest configuration
   std::uint32_t copies = 1;
   founding_view founding = {};
+  bool needs_pull = false;
 };
 
 /// Sends a `core_view` at each heartbeat, and after each change that other components act on. Emits
@@ -40,7 +41,7 @@ public:
            || view.campaigning != last_.campaigning || view.term_committed != last_.term_committed
            || view.committed != last_.committed.index || view.newest != last_.newest.index
            || view.copies != last_.copies || view.unfit != last_.unfit
-           || view.founding != last_.founding;
+           || view.founding != last_.founding || view.needs_pull != last_.needs_pull;
   }
 
   /// Takes the roster that admitted this node. It supplies names until the log has caught up.

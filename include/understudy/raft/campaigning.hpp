@@ -14,7 +14,8 @@
 namespace understudy {
 
 /// Asks every voter of the newest configuration in its log, and needs a majority of each half. The
-/// candidate counts itself only in the halves that list it.
+/// candidate counts itself only in the halves that list it. The timeout of the vote restarts while
+/// the candidate or a voter is storing that vote, so an election also ends on slow disks.
 class campaigning {
 public:
   /// Starts a round. In the vote, the candidate raises its term and votes for itself. Both are
@@ -22,9 +23,9 @@ public:
   campaigning(core_state& state, become_candidate how, instant now, outbox& out)
       : round_{how.round}, began_{now}, by_transfer_{how.by_transfer},
         lost_answers_{how.lost_answers || how.by_transfer},
-        give_up_at_{now
-                    + state.random.between(state.options.election_timeout_min,
-                                           state.options.election_timeout_max)} {
+        timeout_{state.random.between(state.options.election_timeout_min,
+                                      state.options.election_timeout_max)},
+        give_up_at_{now + timeout_} {
     if (round_ == round::vote) {
       state.raise_term(state.term().next());
       state.give_vote(state.self);
@@ -49,7 +50,7 @@ public:
   [[nodiscard]] enum round round() const { return round_; }
 
   /// Counts a reply to this round's request. Replies to other rounds are outdated (E15).
-  void on(member_id from, const vote_reply& m, core_state& state) {
+  void on(member_id from, const vote_reply& m, core_state& state, instant now) {
     silent_.erase(from);
     lost_answers_ = lost_answers_ || from == state.lost_leader;
     if (m.round != round_ || m.asked != asked_term(state))
@@ -57,6 +58,8 @@ public:
     if (m.verdict == verdict::granted) {
       granted_.insert(from);
       refused_.erase(from);
+    } else if (m.verdict == verdict::hears_leader && m.round == round::vote && m.term == m.asked) {
+      give_up_at_ = now + timeout_; // a voter that has a leader would not have adopted the term
     } else if (m.verdict != verdict::hears_leader && !granted_.contains(from)) {
       refused_.insert(from); // a voter that reports a live leader may still grant its vote
       outdated_ = outdated_ || m.verdict == verdict::newer_log;
@@ -84,6 +87,8 @@ public:
   }
 
   void wake(core_state& state, instant now) {
+    if (round_ == round::vote && state.delays_election())
+      give_up_at_ = now + timeout_;
     if (now >= silent_until_ && !silent_.empty()) {
       silent_.clear();
       count(state);
@@ -116,6 +121,7 @@ private:
   instant began_;
   bool by_transfer_;
   bool lost_answers_; ///< the lost leader replied or handed over, so its vote may arrive
+  interval timeout_;
   instant give_up_at_;
   generation own_vote_; ///< the write that stores this node's vote
   std::set<member_id> granted_;

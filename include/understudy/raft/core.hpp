@@ -16,6 +16,7 @@
 #include <understudy/raft/commit_notes.hpp>
 #include <understudy/raft/compaction.hpp>
 #include <understudy/raft/core_state.hpp>
+#include <understudy/raft/disk_watch.hpp>
 #include <understudy/raft/first_entries.hpp>
 #include <understudy/raft/leader_sight.hpp>
 #include <understudy/raft/pull_intake.hpp>
@@ -30,6 +31,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -61,8 +63,9 @@ public:
   // -- elections ----------------------------------------------------------------------------
 
   void on(member_id from, request_vote& m, instant now, outbox& out) {
-    const auto ruling
-        = ballots_.answer(from, m, roles_.hears_leader(state_, now), state_, now, out);
+    const bool is_bound = roles_.hears_leader(state_, now)
+                          || (m.round == round::pre_vote && state_.delays_election());
+    const auto ruling = ballots_.answer(from, m, is_bound, state_, now, out);
     take_role(now, out);
     if (auto* follower = roles_.as<following>())
       follower->ruled(ruling, m.round, state_, now);
@@ -73,7 +76,7 @@ public:
     if (m.verdict == verdict::removed) {
       state_.was_removed(from, out);
     } else if (auto* candidate = roles_.as<campaigning>()) {
-      candidate->on(from, m, state_);
+      candidate->on(from, m, state_, now);
     }
     take_role(now, out);
   }
@@ -95,6 +98,7 @@ public:
   UNDERSTUDY_HOT void on(member_id from, append_entries& m, instant now, outbox& out) {
     if (m.term < state_.term())
       return out.send(from, append_reply{.term = state_.term(), .stream = m.stream});
+    keep_time(now, out);
     roles_.follow(m.term, from, state_, now, out).on(from, m, state_, now, out);
     sight_.heard(m.commit, state_, now);
   }
@@ -152,7 +156,10 @@ public:
                         .detail = "a pull source has a different entry at a committed index"});
   }
 
-  void on(leader_hint& m, instant now, outbox& out) { sight_.told(m, roles_, state_, now, out); }
+  void on(leader_hint& m, instant now, outbox& out) {
+    keep_time(now, out);
+    sight_.told(m, roles_, state_, now, out);
+  }
 
   // -- founding and membership --------------------------------------------------------------
 
@@ -208,7 +215,9 @@ public:
   // -- storage and replica ------------------------------------------------------------------
 
   void on(store_written& m, instant now, outbox& out) {
+    keep_time(now, out);
     state_.durable.confirmed(m, now, out);
+    state_.time_disk(now);
     if (auto* candidate = roles_.as<campaigning>())
       candidate->count(state_);
     take_role(now, out);
@@ -261,6 +270,7 @@ public:
   // -- time ---------------------------------------------------------------------------------
 
   void wake(instant now, outbox& out) {
+    keep_time(now, out);
     if (!started_ && state_.image)
       out.tell(restore_snapshot{state_.image});
     if (auto* follower = roles_.as<following>()) {
@@ -278,6 +288,8 @@ public:
   }
 
   UNDERSTUDY_HOT void settle(instant now, outbox& out) {
+    keep_time(now, out);
+    ballots_.remind_candidate(state_, now, out);
     if (auto* leader = roles_.as<leading>())
       leader->settle(state_, now, out);
     else if (auto* candidate = roles_.as<campaigning>())
@@ -318,13 +330,27 @@ public:
   [[nodiscard]] const pull_server& pulls() const { return pulls_; }
 
 private:
+  /// Measures the disk, and notices a pause of this process, because the core wakes at each
+  /// heartbeat.
+  void keep_time(instant now, outbox& out) {
+    auto passed = now - std::exchange(stepped_at_, now);
+    if (!started_ || passed == interval{0})
+      return;
+    if (passed > state_.options.suspect_after) {
+      state_.durable.skip(std::exchange(passed, {}));
+      sight_.resumed(now);
+    }
+    state_.time_disk(now);
+    disk_.update(state_.durable, passed, now, out);
+  }
+
   void see_term(term_number term, instant now, outbox& out) {
     roles_.see_term(term, {}, state_, now, out);
   }
 
   /// Replies again to a candidate that was refused because of a live leader, if that is now lost.
   void reconsider_vote(instant now, outbox& out) {
-    if (roles_.hears_leader(state_, now))
+    if (roles_.hears_leader(state_, now) || state_.delays_election())
       return;
     const auto ruling = ballots_.leader_lost(state_, now, out);
     if (auto* follower = roles_.as<following>(); follower && ruling)
@@ -426,7 +452,9 @@ private:
             .committed = state_.committed().index,
             .newest = state_.newest().index,
             .copies = copies_,
-            .founding = view_founding(state_)};
+            .founding = view_founding(state_),
+            // A source could replace the snapshot that the leader is sending.
+            .needs_pull = sight_.needs_pull(now) && !state_.half_installed};
   }
 
   [[nodiscard]] core_view full_view(const view_summary& summary, instant now) const {
@@ -463,7 +491,9 @@ private:
             .fresh_before = sight_.fresh_at(),
             .has_lasting_pin = own ? std::optional{keeps_pin} : std::nullopt,
             .replica_pauses = state_.is_busy() || compaction_.pauses_replica(state_),
-            .fresh_until = fresh_until};
+            .fresh_until = fresh_until,
+            .slow_sync_time = disk_.slow_time(),
+            .needs_pull = summary.needs_pull};
   }
 
   /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.
@@ -493,6 +523,8 @@ private:
   two_node_copy copy_;
   announcer announcer_;
   leader_sight sight_;
+  detail::disk_watch disk_;
+  instant stepped_at_ = {};
   instant next_view_ = {};
   instant next_hand_over_ = {};
   log_index awaited_ = {}; ///< by the queries at this node

@@ -10,6 +10,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/starts.hpp>
+#include <understudy/core/sync_time.hpp>
 #include <understudy/raft/abstention.hpp>
 #include <understudy/raft/counters.hpp>
 #include <understudy/raft/durability.hpp>
@@ -97,6 +98,8 @@ public:
   std::string why_no_snapshot;
   bool log_is_full = false; ///< snapshots fail, and the log has reached `log_bytes_max`
   std::shared_ptr<const snapshot> borrowed; ///< a voter's snapshot that waits to become `image`
+  interval sync_time{0};                    ///< of `durable`, as of the last step
+  bool disk_hangs = false;                  ///< the open write has reached `hanging_sync`
 
   /// Restores the state that the store kept of the previous incarnation with the same id. It
   /// contains everything that this incarnation has confirmed. Entries that it never confirmed may
@@ -258,6 +261,23 @@ public:
   [[nodiscard]] bool disk_stalls(instant now) const {
     return durable.stalls(now, options.election_timeout_max);
   }
+
+  void time_disk(instant now) {
+    sync_time = durable.sync_time(now);
+    disk_hangs = durable.waited(now) >= detail::hanging_sync;
+  }
+
+  /// Returns true if replies that wait for the disk would be late for a heartbeat.
+  [[nodiscard]] bool delays_replies() const { return sync_time >= options.heartbeat; }
+
+  /// Returns true if the election of this term waits for this node to store its vote, and the disk
+  /// does not hang.
+  [[nodiscard]] bool stores_vote() const {
+    return ballot_.vote && !options.volatile_log && durable.durable_vote() != ballot_
+           && !disk_hangs;
+  }
+
+  [[nodiscard]] bool delays_election() const { return stores_vote() && delays_replies(); }
 
   /// Returns true if the state machine is reading or writing a snapshot, or has more than
   /// `catch_up_gap` committed entries to apply. All writes would wait if this node led.

@@ -152,6 +152,17 @@ public:
     return left_out_ != log_index{} && left_out_ == covers;
   }
 
+  /// Returns the time for which the open write has waited. A wait for space does not count.
+  [[nodiscard]] interval waited(instant now) const {
+    return in_flight_.empty() || full_ ? interval{0} : now - waits_since_;
+  }
+
+  /// Returns the time of the last write, or of the open write if that is longer.
+  [[nodiscard]] interval sync_time(instant now) const { return std::max(took_, waited(now)); }
+
+  /// Leaves a pause of this process out of the time of the open write.
+  void skip(interval pause) { waits_since_ += pause; }
+
   /// Returns true if a write is in flight and no write was confirmed for longer than `limit`. A
   /// series of slow writes is not a stall.
   [[nodiscard]] bool stalls(instant now, interval limit) const {
@@ -186,11 +197,14 @@ public:
 
   /// Takes the log writer's confirmation of writes, or of their ballots only.
   void confirmed(const store_written& what, instant now, outbox& out) {
-    if (what.write > confirmed_)
+    if (what.write > confirmed_) {
+      took_ = waited(now);
       waits_since_ = now;
+    }
     confirmed_ = std::max(confirmed_, what.write);
     ballots_ = std::max({ballots_, confirmed_, what.ballots});
     full_ = ballots_ > confirmed_;
+    took_ = full_ ? interval{0} : took_;
     left_out_ = what.left_out;
     for (const auto& w : in_flight_)
       if (w.write <= ballots_)
@@ -248,6 +262,7 @@ private:
   bool full_ = false;
   log_index left_out_;
   instant waits_since_; ///< start of the wait for the next confirmation
+  interval took_{0};    ///< length of the last such wait
   store_write pending_;
   log_index pending_last_;
   log_index durable_;

@@ -5,6 +5,7 @@
 /// Implements the follower: a voter between elections, or a listener.
 
 #include <understudy/core/messages.hpp>
+#include <understudy/core/sync_time.hpp>
 #include <understudy/raft/core_state.hpp>
 #include <understudy/raft/schedule.hpp>
 
@@ -32,6 +33,8 @@ public:
   /// Returns the leader of this term, once it has sent a message to this node.
   [[nodiscard]] member_id leader() const { return direct_ ? leader_ : member_id{}; }
   [[nodiscard]] instant heard() const { return heard_; }
+  /// Returns the last time at which a slow write kept this listener from pulling.
+  [[nodiscard]] instant blocked_at() const { return blocked_at_; }
 
   /// Returns true if this node had recent contact with the leader, and so refuses candidates.
   /// Second-hand reports do not count.
@@ -57,8 +60,10 @@ public:
     state.advance_commit(std::min(m.commit, std::min(answer.match, state.log.last().index)));
     if (state.is_loading())
       answer.hint = state.is_busy() ? answer.busy_hint() : answer.loading_hint();
+    else if (state.delays_replies())
+      answer.hint = answer.sync_hint(std::max(state.sync_time, answer.hinted_unit));
     if (!state.durable.is_full())
-      return state.durable.send_when_durable(out, from, answer);
+      return confirm(from, answer, !m.entries.empty(), state, out);
     // Reply while entries wait for space, so that the leader keeps its quorum and serves reads. The
     // reply acknowledges only durable entries (D5).
     answer.hint = {answer.match, state.log.term_at(answer.match).value_or(term_number{})};
@@ -113,7 +118,13 @@ public:
   }
 
   void wake(core_state& state, instant now) {
-    if (leader_ && !lost_ && now - known_at_ >= patience(state))
+    // A listener pulls no news while it waits for its disk.
+    if (!state.is_voter() && state.durable.waited(now) >= state.options.heartbeat)
+      blocked_at_ = now;
+    // The candidate has time to win from when the vote leaves. Its own sync may be as slow.
+    if (state.delays_replies() && state.durable.durable_vote() != state.vote())
+      campaign_at_ = std::max(campaign_at_, now + fallback(state));
+    if (leader_ && !lost_ && now >= deadline(state))
       lose(state, now);
     if (now < own_turn(state) || (leader_ && !lost_))
       return;
@@ -128,14 +139,31 @@ public:
 
   /// Returns the time at which `wake` is due.
   [[nodiscard]] instant deadline(const core_state& state) const {
-    return leader_ && !lost_ ? known_at_ + patience(state) : own_turn(state);
+    return leader_ && !lost_ ? std::max(known_at_, blocked_at_) + patience(state) : own_turn(state);
   }
 
 private:
-  /// Returns the time of this node's campaign. While it is loading, the other nodes have an
-  /// election timeout to win. It still campaigns, because it may have the only log that can win.
+  /// Sends `answer` once it is durable. On a slow disk, an early reply keeps the leader's quorum,
+  /// and confirms only the durable entries. A heartbeat then needs no second reply.
+  static void confirm(member_id leader, append_reply answer, bool has_entries, core_state& state,
+                      outbox& out) {
+    auto& disk = state.durable;
+    const bool is_early = state.delays_replies() && !state.disk_hangs
+                          && !disk.is_durable(disk.covering())
+                          && disk.durable_vote().term == state.term();
+    if (has_entries || !is_early)
+      disk.send_when_durable(out, leader, answer);
+    answer.match = std::min(answer.match, disk.acknowledged());
+    if (is_early)
+      out.send(leader, answer);
+  }
+
+  /// Returns the time of this node's campaign. While it is loading or its disk is slow, the other
+  /// nodes have an election timeout to win. It still campaigns, because it may have the only log
+  /// that can win.
   [[nodiscard]] instant own_turn(const core_state& state) const {
-    const bool yields = state.is_loading() && !state.votes_alone();
+    const bool yields
+        = (state.is_loading() || state.sync_time >= detail::slow_sync) && !state.votes_alone();
     return campaign_at_ + (yields ? state.options.election_timeout_min : interval{0});
   }
 
@@ -174,8 +202,11 @@ private:
                     abstention_for(lease_of(state.newest()), state.options));
   }
 
+  /// Returns the time that another node has to win an election. That takes a sync at each side.
   static interval fallback(core_state& state) {
-    return state.options.election_timeout_min + spread(state);
+    const auto sync = state.delays_replies() ? state.sync_time : interval{0};
+    return state.options.election_timeout_min + spread(state)
+           + std::min(sync, detail::hanging_sync);
   }
 
   /// Returns a random delay, so that nodes with equal timeouts campaign at different times.
@@ -226,6 +257,7 @@ private:
   instant known_at_ = {}; ///< last contact with `leader_`, direct or reported
   bool lost_ = false;     ///< `leader_` is disconnected or silent
   instant lost_at_ = {};
+  instant blocked_at_ = {};
   instant campaign_at_ = {};
 };
 

@@ -35,8 +35,13 @@ public:
     hint_ = m;
     hint_.heard = std::max(m.heard, before);
     told_at_ = now;
-    if (const auto at = m.heard - m.trails; now - at < known_leader::hearsay)
+    const auto at = m.heard - m.trails - (needs_pull(now) ? m.waited : interval{0});
+    if (now - at < known_leader::hearsay)
       note_report({m.commit, at}, state);
+    if (needs_pull(now) && at >= resumed_at_) {
+      doubt_until_ = {};
+      commit_after_pause_ = m.commit;
+    }
     if (auto* follower = part.as<following>())
       follower->told_of(m.leader, m.heard, state, now);
   }
@@ -44,8 +49,18 @@ public:
   /// Records a commit index received directly from the leader.
   void heard(log_index commit, const core_state& state, instant now) {
     committed_ = std::max(committed_, commit);
-    note_report({commit, now}, state);
+    if (!needs_pull(now) && commit >= commit_after_pause_)
+      note_report({commit, now}, state);
   }
+
+  /// Records that this process was paused until `now`. Heartbeats have waited for it meanwhile, so
+  /// they show no age until a pull has brought a later commit index.
+  void resumed(instant now) {
+    resumed_at_ = now;
+    doubt_until_ = now + doubt_max;
+  }
+
+  [[nodiscard]] bool needs_pull(instant now) const { return now < doubt_until_; }
 
   /// Returns the highest commit index received directly from a leader.
   [[nodiscard]] log_index committed() const { return committed_; }
@@ -56,13 +71,17 @@ public:
     fresh_.told(state.commit(), complete_.at(), state.applied);
   }
 
-  /// Returns the leader, if known. A second-hand report expires unless sources repeat it.
+  /// Returns the leader, if known. A second-hand report expires unless sources repeat it, or
+  /// this node's disk keeps it from asking them.
   [[nodiscard]] member_id leader(const roles& part, const core_state& state, instant now) const {
     if (const auto known = at_first_hand(part, state, now))
       return known;
+    const auto* follower = part.as<following>();
+    const auto blocked_at = follower ? follower->blocked_at() : instant{};
     const bool counts
         = hint_.leader != state.self // sources may still name this node after it stepped down
-          && hint_.term >= state.term() && now - told_at_ < lasts(state) + hint_.pause;
+          && hint_.term >= state.term()
+          && now - std::max(told_at_, blocked_at) < lasts(state) + hint_.pause;
     return counts ? hint_.leader : member_id{};
   }
 
@@ -94,6 +113,9 @@ public:
   }
 
 private:
+  /// Time after a pause by which all old heartbeats are read. A custom puller may never pull.
+  static constexpr interval doubt_max = std::chrono::seconds{10};
+
   /// Returns the commit index if it covers all earlier terms, and otherwise 0. A new leader reports
   /// a lower index than its predecessor, until it has committed an entry of its own.
   [[nodiscard]] static log_index commit_in_term(const core_state& state) {
@@ -133,8 +155,11 @@ private:
   leader_hint hint_;
   log_index committed_;
   instant told_at_ = {};
-  freshness complete_; ///< of the committed entries
-  freshness fresh_;    ///< of the applied entries
+  instant resumed_at_ = {};
+  instant doubt_until_ = {};
+  log_index commit_after_pause_; ///< a heartbeat with less is from before the end of the pause
+  freshness complete_;           ///< of the committed entries
+  freshness fresh_;              ///< of the applied entries
 };
 
 } // namespace understudy

@@ -6,6 +6,7 @@
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/core/sync_time.hpp>
 #include <understudy/raft/command_order.hpp>
 #include <understudy/raft/commit_timer.hpp>
 #include <understudy/raft/core_state.hpp>
@@ -128,8 +129,10 @@ public:
     // During a change of voters, only this leader can roll it back.
     if (!to || transfer_.active() || !can_succeed(to, state, now) || changes_voters(state))
       return;
-    // In a burst, the successor first has to store the backlog.
-    const auto backlog = std::min(2 * commit_timer_.latest(), state.options.suspect_after);
+    // In a burst or on slow disks, the successor first has to store the backlog.
+    const auto backlog
+        = std::min(2 * commit_timer_.latest(),
+                   state.options.suspect_after + 2 * replication_.find(to)->sync_time);
     transfer_.begin(to, now + std::max(state.options.transfer_limit, backlog));
   }
 
@@ -474,23 +477,30 @@ private:
     state.next = become_follower{};
   }
 
-  /// Returns true if this leader cannot apply now, or if it cannot store and the other voters form
-  /// a quorum (D14). A quorum that needs its vote also needs its disk.
+  /// Returns true if this leader cannot apply now, or if it cannot store and the faster voters form
+  /// a quorum (D14). A quorum that needs a slow vote also needs a slow disk.
   [[nodiscard]] bool should_pass_on(const core_state& state, instant now) const {
     if (transfer_.active())
       return false;
     return state.machine_failed || is_stopgap_
            || (state.disk_stalls(now) && quorum_of(*state.newest().content, [&](member_id id) {
-                 return id != state.self && answers(id, state, now);
+                 return id != state.self && answers(id, state, now) && is_faster(id, state);
                }));
+  }
+
+  /// Returns true if the peer `id` has a better disk than this leader.
+  [[nodiscard]] bool is_faster(member_id id, const core_state& state) const {
+    return state.durable.is_full()
+           || detail::stores_faster(replication_.find(id)->sync_time, state.sync_time);
   }
 
   /// Offers the leadership to each voter in turn. The leader stays until a voter takes over,
   /// because it may be the only node with all committed entries. A loading leader skips the
-  /// voters that are loading too.
+  /// voters that are loading too, and a stalled leader those that are slow too.
   void pass_on(core_state& state, instant now) {
     const auto next = std::ranges::find_if(replication_.peers(), [&](const auto& p) {
       return p.first > offered_to_ && can_succeed(p.first, state, now)
+             && (state.machine_failed || is_stopgap_ || is_faster(p.first, state))
              && !(is_stopgap_ && (p.second.loading || p.second.mode() != flow::replicate));
     });
     offered_to_ = next == replication_.peers().end() ? member_id{} : next->first;
@@ -556,7 +566,8 @@ private:
             .unfit = peer.unfit,
             .loading = peer.loading,
             .busy = peer.busy_since.has_value(),
-            .snapshot_bytes = peer.chunks().next()};
+            .snapshot_bytes = peer.chunks().next(),
+            .sync_time = peer.sync_time};
   }
 
   replication replication_;

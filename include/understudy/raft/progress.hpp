@@ -165,6 +165,7 @@ public:
   std::optional<instant> busy_since = {}; ///< see `core_state::is_busy`
   bool full = false;     ///< the peer has accepted entries that its full disk cannot store
   bool answered = false; ///< the peer has replied in this stream, which ends its grace period
+  interval sync_time{0}; ///< as in `peer_progress`
 
   [[nodiscard]] bool in_contact(instant now, interval limit) const {
     return !link_lost && last_answer != instant{} && now - last_answer <= limit;

@@ -62,7 +62,7 @@ public:
       return false;
     answered(*peer, now);
     peer->unfit = m.unfit;
-    if (m.accepted)
+    if (m.accepted && m.read_round >= peer->read_round) // early replies overtake the others
       note_load(*peer, m, now);
     peer->full = m.accepted && m.match < m.hint.index;
     peer->read_round = std::max(peer->read_round, m.read_round);
@@ -159,6 +159,8 @@ private:
     const bool is_busy = m.hint == m.busy_hint();
     peer.loading = is_busy || m.hint == m.loading_hint();
     peer.busy_since = is_busy ? peer.busy_since.value_or(now) : std::optional<instant>{};
+    if (!peer.loading || m.match > peer.match()) // a reply has only one hint
+      peer.sync_time = m.hinted_sync_time();
   }
 
   bool send_entries(member_id id, progress& peer, core_state& state, generation read_round,

@@ -50,6 +50,9 @@ namespace understudy {
 }
 
 /// Grants and refuses votes. Remembers the last pre-vote refused because of a live leader.
+///
+/// While a slow disk stores a vote, the node asks its candidate to wait. It also refuses pre-votes,
+/// because a new term would discard that vote before it has left.
 class ballot_box {
 public:
   /// Replies to a request. A vote first raises this node's term to the candidate's, unless a leader
@@ -67,12 +70,21 @@ public:
     if (ruling == verdict::granted && m.round == round::vote) {
       state.give_vote(from);
       state.durable.send_when_voted(out, from, reply_to(m, ruling, state));
+      remind_at_ = now + state.options.heartbeat;
     } else {
       out.send(from, reply_to(m, ruling, state));
     }
     if (ruling == verdict::hears_leader && m.round == round::pre_vote)
       put_off_ = {from, m, now};
     return ruling;
+  }
+
+  /// Asks the candidate to wait, once in each heartbeat until the vote is stored.
+  void remind_candidate(const core_state& state, instant now, outbox& out) {
+    if (!state.stores_vote() || state.vote().vote == state.self || now < remind_at_)
+      return;
+    remind_at_ = now + state.options.heartbeat;
+    out.send(state.vote().vote, reply_to({.term = state.term()}, verdict::hears_leader, state));
   }
 
   /// Replies again to a pre-vote refused within the last `campaign_step`, because nodes detect the
@@ -99,6 +111,7 @@ private:
   }
 
   std::optional<put_off_question> put_off_;
+  instant remind_at_ = instant::max(); ///< the maximum until this process has granted a vote
 };
 
 } // namespace understudy

@@ -8,6 +8,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/core/sync_time.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/spread.hpp>
@@ -265,14 +266,23 @@ template <class PassedOver, class Ready>
 
 namespace detail {
 
+/// Returns true if the voters that satisfy `counts(id)` are a majority of each half.
+template <class Predicate>
+[[nodiscard]] bool are_majority(const configuration& in, Predicate counts) {
+  const auto decides = [&](const std::vector<member_id>& half) {
+    return 2 * std::ranges::count_if(half, counts) > std::ssize(half);
+  };
+  return decides(in.voters) && (!in.joint() || decides(in.outgoing));
+}
+
 /// Returns the peer with the longest log that can lead, or none. Preferred peers come first, and
-/// among equals those that have loaded their data. The first peer wins a tie.
+/// among equals those that have loaded their data and store quickly. The first peer wins a tie.
 template <class Predicate>
 [[nodiscard]] member_id fittest(const configuration& in, std::vector<peer_progress> peers,
                                 Predicate is_preferred) {
   std::erase_if(peers, [&](const peer_progress& p) { return !can_lead(in, p); });
   const auto best = std::ranges::max_element(peers, {}, [&](const peer_progress& p) {
-    return std::tuple{is_preferred(p), !p.loading, p.match};
+    return std::tuple{is_preferred(p), !p.loading, p.sync_time < slow_sync, p.match};
   });
   return best == peers.end() ? member_id{} : best->id;
 }
@@ -291,7 +301,8 @@ template <class Predicate>
       line.push_back(*peer);
   }
   return detail::fittest(in, std::move(line), [&](const peer_progress& p) {
-    return std::tuple{p.caught_up, !p.loading, is_in_leader_zone(in, p.id)};
+    return std::tuple{p.caught_up, !p.loading, p.sync_time < detail::slow_sync,
+                      is_in_leader_zone(in, p.id)};
   });
 }
 

@@ -268,7 +268,7 @@ private:
 
   /// Returns true if the node needs other voters or other founders to get its first leader.
   [[nodiscard]] bool waits_for_peers(const node_status& now) const {
-    return (!now.awaited_voters.empty() && !runner_.is_called())
+    return ((!now.awaited_voters.empty() || now.electing) && !runner_.is_called())
            || (!now.cluster && options_.node.expect > 1);
   }
 

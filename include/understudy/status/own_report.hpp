@@ -15,15 +15,16 @@
 
 namespace understudy {
 
-/// Returns the reason why a node is not ready, and its progress if it catches up. A full disk is a
-/// problem too. Returns an empty text if there is none.
+/// Returns the reason why a node is not ready, and its progress if it catches up. A full or slow
+/// disk is a problem too. Returns an empty text if there is none.
 [[nodiscard]] inline std::string problem_of(const node_status& now) {
   const auto state = readiness_of(now);
   const auto progress = progress_of(now);
   if (now.ready && !now.serves())
     return now.draining ? "stopping" : now.application_problem.substr(0, 500);
-  if (now.disk_full && state != readiness::failed)
-    return "its disk is full";
+  if (auto disk = detail::disk_remark(now);
+      !disk.empty() && state != readiness::failed && !now.has_lost_files())
+    return disk;
   if (state == readiness::ready && progress.empty())
     return now.measures.core.snapshot_failures > 0 ? now.obstacle.detail.substr(0, 500) : "";
   if (state == readiness::failed)

@@ -42,6 +42,8 @@ namespace detail {
 
 /// Returns the end of a sentence about a node without a leader; empty if it knows no voters.
 [[nodiscard]] inline std::string awaited_by(const node_status& now) {
+  if (now.electing)
+    return ", although a majority of the voters runs";
   return now.awaited_voters.empty()
              ? std::string{}
              : ", and waits for a majority of the voters " + now.awaited_voters;
@@ -61,14 +63,16 @@ namespace detail {
     return std::string{to_string(now.trouble.code)} + ": " + now.trouble.detail;
   if (now.has_lost_files())
     return now.obstacle.detail;
-  const std::string why = state == stopping ? "the node is stopping"
-                          : state == catching_up && (now.cluster || now.catch_up.is_active())
-                              ? "the node is still catching up"
-                          : !now.cluster && now.awaited_voters.empty() ? now.why_not_voter
-                          : !now.leader ? "this node knows no leader" + detail::awaited_by(now)
-                                        : "this node cannot reach the leader";
-  const auto progress = progress_of(now);
-  return progress.empty() ? why : why + "; " + progress;
+  std::string why = state == stopping ? "the node is stopping"
+                    : state == catching_up && (now.cluster || now.catch_up.is_active())
+                        ? "the node is still catching up"
+                    : !now.cluster && detail::awaited_by(now).empty() ? now.why_not_voter
+                    : !now.leader ? "this node knows no leader" + detail::awaited_by(now)
+                                  : "this node cannot reach the leader";
+  for (const auto& more : {progress_of(now), detail::disk_remark(now)})
+    if (!more.empty())
+      why += "; " + more;
+  return why;
 }
 
 } // namespace understudy

@@ -27,6 +27,7 @@ inline void report(const puller& from, status_board& board) {
     notes.source = from.source();
     notes.pull_lag = from.lag();
     notes.pulls = from.counters();
+    notes.sees_election = from.sees_election();
   });
 }
 

@@ -13,6 +13,7 @@
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/sync_time.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/core/zone_survival.hpp>
 #include <understudy/forwarding/counters.hpp>
@@ -79,6 +80,7 @@ struct member_status {
   std::optional<std::uint64_t> lag = {};
   std::string zone = {}; ///< as in the roster; empty: none
   bool stopping = false; ///< it has announced a stop, and has not returned
+  bool durable = false;  ///< it has a directory or another store
 };
 
 /// The counters of a node's components since its start. The counters of the puller and of the
@@ -163,7 +165,7 @@ struct node_status {
   bool disk_full = false;                     ///< this node's log waits for space
   bool draining = false;                      ///< the node or its service is about to stop
   std::string application_problem = {}; ///< the reason why the service's application is not ready
-  /// The names of the voters, while the node knows no leader. A majority of them has to run.
+  /// The names of the voters, while the node knows no leader and misses a majority of them.
   /// During a change of the voters, the text names both groups.
   std::string awaited_voters = {};
   /// Facts about this build and its update that leave the node ready, each as a sentence.
@@ -171,6 +173,9 @@ struct node_status {
   std::uint32_t service_version = 0; ///< in use; 0: the service declares no common version
   /// The uses of the `certificates` that stay, because their files are now invalid.
   std::vector<std::string_view> refused_renewals = {};
+  /// The time of the newest sync while this node's disk is slow or hangs, and otherwise 0.
+  std::chrono::milliseconds slow_sync_time{0};
+  bool electing = false; ///< the node knows no leader, although a majority of the voters runs
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }
@@ -220,6 +225,20 @@ struct cluster_survey {
     return {};
   return std::to_string(s.lag) + (s.lag == 1 ? " entry" : " entries") + " to apply";
 }
+
+namespace detail {
+
+/// Returns a remark on the disk of a node, or an empty text if it is healthy.
+[[nodiscard]] inline std::string disk_remark(const node_status& s) {
+  if (s.disk_full)
+    return "its disk is full";
+  if (s.slow_sync_time.count() == 0)
+    return {};
+  return (s.slow_sync_time < hanging_sync ? "its disk is slow" : "its disk hangs")
+         + (": a sync has taken " + std::to_string(s.slow_sync_time.count()) + " ms");
+}
+
+} // namespace detail
 
 /// One line: `beta listener, rank 4 of 4, term 2, leader alpha, log 17/17/17, lag 0, 3 voters: ...`
 UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s);

@@ -92,6 +92,7 @@ struct status_notes {
   bool host_has_one_version = false; ///< the version of the kinds is that of the service
   cluster_id called_cluster = {};    ///< of a client
   std::uint32_t applied_version = 0; ///< of the state machine, at the last applied entry
+  bool sees_election = false;        ///< as in `puller`
 };
 
 namespace detail {
@@ -110,7 +111,8 @@ inline void add_members(node_status& s, const core_view& core) {
                       .protocol_version = m.protocol_version,
                       .machine_version = m.machine_version,
                       .zone = m.zone,
-                      .stopping = m.stopping};
+                      .stopping = m.stopping,
+                      .durable = m.durable};
     if (const auto peer = std::ranges::find(core.peers, m.id, &peer_progress::id);
         peer != core.peers.end()) {
       row.match = peer->match;
@@ -153,6 +155,9 @@ inline void add_voters(node_status& s, const status_notes& notes) {
   s.voters = in.voters;
   if (s.leader || core.founding.possible || !find(in, s.id)
       || (in.voters == std::vector{s.id} && !in.joint()))
+    return;
+  s.electing = notes.sees_election;
+  if (s.electing)
     return;
   s.awaited_voters = names_among(in.members, in.voters);
   if (in.joint())
@@ -233,6 +238,8 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.divergences = notes.divergences;
   s.relay = notes.relay;
   s.disk_full = notes.disk_full;
+  if (!notes.disk_full && notes.lost_files.empty())
+    s.slow_sync_time = std::chrono::duration_cast<std::chrono::milliseconds>(core.slow_sync_time);
   s.draining = notes.draining || notes.announced_stop;
   s.application_problem = notes.application_problem;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;

@@ -16,15 +16,6 @@
 
 namespace understudy::detail {
 
-/// Returns true if the voters that satisfy `counts(id)` are a majority of each half.
-template <class Predicate>
-[[nodiscard]] bool are_majority(const configuration& in, Predicate counts) {
-  const auto decides = [&](const std::vector<member_id>& half) {
-    return 2 * std::ranges::count_if(half, counts) > std::ssize(half);
-  };
-  return decides(in.voters) && (!in.joint() || decides(in.outgoing));
-}
-
 /// Returns true if the voters without a mark that satisfy `runs(id)` are a majority of each half.
 template <class Predicate>
 [[nodiscard]] bool remainder_has_majority(const configuration& in, Predicate runs) {

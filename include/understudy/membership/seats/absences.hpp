@@ -5,12 +5,14 @@
 /// Finds the absent voters, and the listeners that take their seats at once (S3); on the leader.
 ///
 /// A voter is absent if its process has ended. It is also absent if it has not replied for three
-/// times `suspect_after`, or has lacked a committed entry for as long. The leader counts only the
-/// time in which it runs itself, and a majority replies.
+/// times `suspect_after`, has lacked a committed entry for as long, or has spent as long in slow
+/// syncs. The last rule finds a slow majority, which lags behind no commit. The leader counts only
+/// the time in which it runs itself, and a majority replies.
 ///
 /// Any listener that has caught up is better than a dead voter. A voter that may still run yields
 /// only to a faster listener, so that seats do not circle among slow nodes.
 
+#include <understudy/core/sync_time.hpp>
 #include <understudy/membership/leaving/remainder.hpp>
 #include <understudy/membership/leaving/shutdowns.hpp>
 #include <understudy/membership/monitor_context.hpp>
@@ -53,12 +55,13 @@ public:
     const auto& in = s.roster();
     if (!has_quick_seats(in))
       return;
-    keep_time(s);
+    const auto passed = keep_time(s);
     forget_unseated(s);
     for (const auto id : in.voters) {
       if (id == s.self)
         continue;
       auto& voter = voters_.try_emplace(id, watched{.replied = s.now}).first->second;
+      time_syncs(id, voter, passed, s);
       watch(*find(in, id), voter, down.contains(id), s);
       if (voter.state != absence::none)
         seek_successor(id, voter, s);
@@ -72,12 +75,13 @@ public:
   [[nodiscard]] const std::optional<seat_swap>& due() const { return due_; }
 
 private:
-  enum class absence : std::uint8_t { none, lags, mute, silent, ended };
+  enum class absence : std::uint8_t { none, slow, lags, mute, silent, ended };
   struct watched {
     instant replied = {};
     instant excused_until = {}; ///< it may lag until then, because it returns from a shutdown
     absence state = absence::none;
     instant absent_since = {};
+    interval in_slow_syncs{0}; ///< since its last quick sync
   };
   struct commit_sample {
     instant at;
@@ -100,11 +104,13 @@ private:
 
   [[nodiscard]] interval limit() const { return 3 * options_->suspect_after; }
 
-  /// Records the commit index. Restarts all clocks if the fault may be the leader's own.
-  void keep_time(const monitor_context& s) {
+  /// Records the commit index. Restarts all clocks if the fault may be the leader's own. Returns
+  /// the time that counts since the last call.
+  interval keep_time(const monitor_context& s) {
     const auto replies = [&](member_id id) { return id == s.self || is_in_contact(s.view, id); };
-    const bool has_paused = s.now - std::exchange(pumped_, s.now) > options_->suspect_after;
-    if (has_paused || !are_majority(s.roster(), replies)) {
+    auto passed = s.now - std::exchange(pumped_, s.now);
+    if (passed > options_->suspect_after || !are_majority(s.roster(), replies)) {
+      passed = {};
       commits_.clear();
       for (auto& [id, voter] : voters_)
         voter.replied = s.now;
@@ -113,6 +119,15 @@ private:
       commits_.push_back({s.now, s.view.commit});
     while (commits_.size() > 1 && commits_[1].at <= s.now - limit())
       commits_.pop_front();
+    return passed;
+  }
+
+  static void time_syncs(member_id id, watched& voter, interval passed, const monitor_context& s) {
+    const auto* peer = peer_of(s.view, id);
+    if (!peer || peer->sync_time < slow_sync)
+      voter.in_slow_syncs = {};
+    else if (peer->match < s.view.last.index)
+      voter.in_slow_syncs += passed;
   }
 
   /// Returns true if `id` lacks an entry that has been committed for `age`, which is at most
@@ -160,7 +175,9 @@ private:
       return s.now - s.signs.last(id) > options_->presence_every + options_->suspect_after
                  ? absence::silent
                  : absence::mute;
-    return s.now >= voter.excused_until && lags(id, limit(), s) ? absence::lags : absence::none;
+    if (s.now >= voter.excused_until && lags(id, limit(), s))
+      return absence::lags;
+    return voter.in_slow_syncs >= limit() ? absence::slow : absence::none;
   }
 
   /// Invites the next listener in line, and a further one whenever the wait has doubled.
@@ -176,8 +193,8 @@ private:
     for (const auto next : line) {
       if (next != s.self)
         invited_.push_back(next);
-      if (!due_ && can_replace(next, voter.state, s))
-        due_ = {id, next, text_of(voter, s.now)};
+      if (!due_ && can_replace(next, id, voter.state, s))
+        due_ = {id, next, text_of(id, voter, s)};
     }
   }
 
@@ -193,18 +210,34 @@ private:
     return found != probations_.end() && now < found->second.until;
   }
 
-  [[nodiscard]] bool can_replace(member_id next, absence state, const monitor_context& s) const {
+  [[nodiscard]] bool can_replace(member_id next, member_id voter, absence state,
+                                 const monitor_context& s) const {
     if (next == s.self)
-      return !s.view.unfit && !s.view.disk_fails;
+      return !s.view.unfit && !s.view.disk_fails
+             && (is_dead(state) || s.view.slow_sync_time == interval{0});
     return is_caught_up(s.view, next)
-           && (is_dead(state) || !lags(next, options_->suspect_after, s));
+           && (is_dead(state)
+               || (!lags(next, options_->suspect_after, s)
+                   && has_better_disk(*peer_of(s.view, next), peer_of(s.view, voter))));
   }
 
-  [[nodiscard]] std::string text_of(const watched& voter, instant now) const {
+  /// An idle listener still reports the sync time from before all disks became slow. So it has to
+  /// store an entry before a slow voter does.
+  [[nodiscard]] static bool has_better_disk(const peer_progress& next, const peer_progress* voter) {
+    if (!voter || voter->sync_time < slow_sync)
+      return next.sync_time < slow_sync;
+    return next.match > voter->match && stores_faster(next.sync_time, voter->sync_time);
+  }
+
+  [[nodiscard]] std::string text_of(member_id id, const watched& voter,
+                                    const monitor_context& s) const {
     if (voter.state == absence::ended)
       return "has ended";
+    if (const auto* peer = peer_of(s.view, id);
+        peer && peer->sync_time >= slow_sync && !is_dead(voter.state))
+      return "has a slow disk, whose sync has taken " + in_ms(peer->sync_time);
     return voter.state == absence::lags ? "has lacked a committed entry for " + in_ms(limit())
-                                        : "has not replied for " + in_ms(now - voter.replied);
+                                        : "has not replied for " + in_ms(s.now - voter.replied);
   }
 
   std::shared_ptr<const monitor_options> options_;

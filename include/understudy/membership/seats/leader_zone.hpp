@@ -72,7 +72,7 @@ private:
   }
 
   [[nodiscard]] static bool is_warm(const peer_progress& peer) {
-    return peer.caught_up && !peer.loading;
+    return peer.caught_up && !peer.loading && peer.sync_time < detail::slow_sync;
   }
 
   void hand_over(member_id to, const std::string& why, monitor_context& s) {

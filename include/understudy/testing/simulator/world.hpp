@@ -360,7 +360,8 @@ private:
     auto work = detail::work_of(what, rates);
     if (what.is<store_write>() && rates.sync_max > interval{0} && p.sync_begins < now()) {
       p.sync_begins = std::max(busy_until, now());
-      work += random_.between(rates.sync_min, rates.sync_max);
+      const auto syncs = what.get<store_write>().vote ? 2 : 1; // a ballot has two copies
+      work += syncs * random_.between(rates.sync_min, rates.sync_max);
     }
     if (busy_until < now() && delay + work == interval{0})
       return false;
@@ -403,6 +404,9 @@ private:
     if (!runs(*n.to, [this, copy = n]() mutable { happen(copy); }))
       return;
     trace_.add({now(), step::notice, n.to->id, {}, summary_of(n.what)});
+    if (n.what.template is<store_write>() && n.to->pace.per_second().sync_max > interval{0}
+        && !std::exchange(n.to->batch_open, true)) // the writes of one sync have one confirmation
+      timeline_.add(now(), batch_end{n.to});
     act(*n.to, [&](auto& parts, instant at, auto& d) {
       parts.tell_one(n.component, std::move(n.what), at, d);
     });

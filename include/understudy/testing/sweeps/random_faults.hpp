@@ -105,6 +105,7 @@ public:
       wake_up(id);
       run_.reset_clock(id);
       run_.fill_disk(id, false);
+      run_.set_rates(id, plan_.options.pace.per_second);
     }
     for (const auto id : stopping_)
       if (run_.runs(id))
@@ -394,6 +395,8 @@ private:
     const auto how_long = std::min(dice_.some_time(), trouble_left());
     if (lasting_.chance(0.15))
       slow_disk(node, how_long, lasting_.between(2, 8));
+    else if (lasting_.chance(0.2))
+      slow_down_some(std::min(8 * how_long, trouble_left()));
     else if (how_long > interval{0})
       run_.stall(node, part, how_long);
     return how_long > interval{0};
@@ -405,6 +408,21 @@ private:
       return;
     run_.stall(node, place_of::writer, each);
     dice_.later(each + interval{1}, [=, this] { slow_disk(node, each, syncs - 1); });
+  }
+
+  /// Slows down the disks or the state machines of a random set of nodes.
+  void slow_down_some(interval how_long) {
+    auto rates = plan_.options.pace.per_second;
+    if (lasting_.chance(0.7))
+      rates.sync_max = lasting_.between(dice_.patience() / 8, 2 * dice_.patience());
+    else
+      rates.applies = lasting_.between<std::uint64_t>(100, 1'000);
+    rates.sync_min = rates.sync_max / 4;
+    for (const auto id : run_.nodes())
+      if (lasting_.chance(0.6)) {
+        run_.set_rates(id, rates);
+        dice_.later(how_long, [this, id] { run_.set_rates(id, plan_.options.pace.per_second); });
+      }
   }
 
   [[nodiscard]] interval trouble_left() const {

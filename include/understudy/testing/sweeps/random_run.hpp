@@ -19,6 +19,7 @@
 #include <understudy/testing/sweeps/random_load.hpp>
 #include <understudy/testing/sweeps/random_locks.hpp>
 #include <understudy/testing/sweeps/random_recovery.hpp>
+#include <understudy/testing/sweeps/random_slow_disks.hpp>
 #include <understudy/testing/sweeps/random_storm.hpp>
 #include <understudy/testing/sweeps/random_trials.hpp>
 #include <understudy/testing/sweeps/random_watchers.hpp>
@@ -80,10 +81,8 @@ public:
     check_end();
     if (plan_.copies)
       copy_directories();
-    if (plan_.seed % burst_every == 0 && plan_.options.parts.empty() && !plan_.guest)
-      detail::burst_run{detail::draw_burst(plan_.seed)}.execute();
-    if (plan_.seed % burst_every == burst_every / 2 && plan_.options.parts.empty() && !plan_.guest)
-      detail::storm_run{plan_.seed}.execute();
+    if (plan_.options.parts.empty() && !plan_.guest)
+      play_further_cluster(plan_.seed);
     return summary();
   }
 
@@ -112,6 +111,15 @@ private:
     if (plan.mixes)
       detail::limit_sizes(plan.options);
     return plan;
+  }
+
+  static void play_further_cluster(std::uint64_t seed) {
+    if (seed % burst_every == 0)
+      detail::burst_run{detail::draw_burst(seed)}.execute();
+    else if (seed % burst_every == burst_every / 2)
+      detail::storm_run{seed}.execute();
+    else if (seed % slow_disks_every == 0)
+      detail::slow_disks_run{detail::draw_slow_disks(seed)}.execute();
   }
 
   /// Checks safety: no fault may break a rule.
@@ -462,6 +470,7 @@ private:
   static constexpr int rounds_max = 7;
   /// Number of seeds for a further cluster with a burst, and for one with a burst and faults.
   static constexpr std::uint64_t burst_every = 128;
+  static constexpr std::uint64_t slow_disks_every = 32;
 
   run_plan plan_;
   random_stream random_;
