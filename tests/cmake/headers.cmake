@@ -54,7 +54,7 @@ if(UNDERSTUDY_CAF)
   target_link_libraries(understudy_caf_hidden PRIVATE understudy_dev understudy::pure)
   target_compile_definitions(understudy_caf_hidden PRIVATE UNDERSTUDY_COMPILED)
   target_compile_options(understudy_caf_hidden PRIVATE -E # preprocessing finds these errors
-    $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-command-line-argument>) # for the -c of CMake
+    $<$<CXX_COMPILER_ID:Clang>:-Qunused-arguments>) # for the -c of CMake
   add_dependencies(stage_modules understudy_caf_hidden)
 endif()
 

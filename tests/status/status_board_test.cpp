@@ -285,6 +285,7 @@ TEST_CASE("a node waits for no voters that run, and names its slow disk") {
   view.slow_sync_time = std::chrono::seconds{20};
   write(board, view);
   CHECK(problem_of(board.read()) == "its disk hangs: a sync has taken 20000 ms");
+  CHECK(board.read().remarks == std::vector{problem_of(board.read())});
   board.update([](status_notes& notes) { notes.disk_full = true; });
   CHECK(problem_of(board.read()) == "its disk is full");
 }

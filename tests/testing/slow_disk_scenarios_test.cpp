@@ -123,7 +123,8 @@ TEST_CASE("reads need no disk, and a transfer waits for a slow successor") {
   CHECK(x.count(x.a) == 1);
   CHECK(x.run.now() - began < 50ms);
   x.run.tell(x.a, transfer_leadership{x.b});
-  CHECK(x.wait_for_leader_besides({x.a}) == x.b);
+  x.wait([&] { return x.leads(x.b); }, 6 * 2s);
+  CHECK(x.view(x.b).term == term_number{2});
 }
 
 TEST_CASE("a node knows that the voters run while their election waits for the disks") {

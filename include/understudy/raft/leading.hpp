@@ -546,12 +546,12 @@ private:
     return peer && caught_up(id, *peer, state, now);
   }
 
-  /// A listener must also have loaded its snapshot. Otherwise a replacement could leave only voters
-  /// that cannot serve. The lag counts from the commit index, because a burst is ahead of all
-  /// peers.
+  /// A listener must also have stored and loaded its data. Otherwise a replacement could leave only
+  /// voters that cannot serve. The lag counts from the commit index, because a burst is ahead of
+  /// all peers.
   [[nodiscard]] bool caught_up(member_id id, const progress& peer, const core_state& state,
                                instant now) const {
-    if (peer.busy_since && !has_vote(*state.newest().content, id))
+    if ((peer.busy_since || peer.is_unproven()) && !has_vote(*state.newest().content, id))
       return false;
     return peer.caught_up(first_index_, state.commit(), state.options.catch_up_gap)
            && peer.is_of_use(now, state.options.suspect_after);

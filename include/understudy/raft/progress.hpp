@@ -33,7 +33,8 @@ enum class flow : std::uint8_t {
 /// new `stream`. So a late reply never counts for a later stream (R4).
 class progress {
 public:
-  progress(generation stream, log_index last) : stream_{stream}, next_{last.next()} {}
+  progress(generation stream, log_index last)
+      : stream_{stream}, first_last_{last}, next_{last.next()} {}
 
   /// Returns the last index known to be stored at the peer. It never decreases, and is always less
   /// than `next()` (R5).
@@ -182,6 +183,10 @@ public:
     return answered && is_of_use(now, limit);
   }
 
+  /// Returns true if only early replies show that the peer is near the end of the log. Its disk may
+  /// hang.
+  [[nodiscard]] bool is_unproven() const { return sync_time > interval{0} && match_ < first_last_; }
+
   /// Returns true if the peer could vote without delaying commits. It must hold the leader's first
   /// entry, at index `term`, and lag `last` by at most `gap`.
   [[nodiscard]] bool caught_up(log_index term, log_index last, std::size_t gap) const {
@@ -213,6 +218,7 @@ private:
 
   generation stream_;
   generation attempt_;
+  log_index first_last_; ///< the end of the leader's log when the stream began
   log_index match_;
   log_index next_;
   flow mode_ = flow::probe;

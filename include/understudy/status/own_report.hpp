@@ -54,7 +54,7 @@ namespace understudy {
                        .commits = status.measures.core.commit_latency.count(),
                        .commit_seconds = status.measures.core.commit_latency.sum_seconds};
   for (const auto& one : status.remarks)
-    if (report.decisions.size() < decisions_max / 2)
+    if (report.decisions.size() < decisions_max / 2 && one != report.problem)
       report.decisions.push_back({{}, std::string{reported_decision::remark} + one.substr(0, 500)});
   const auto& lines = seats.journal().lines();
   for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)

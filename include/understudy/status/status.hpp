@@ -168,7 +168,7 @@ struct node_status {
   /// The names of the voters, while the node knows no leader and misses a majority of them.
   /// During a change of the voters, the text names both groups.
   std::string awaited_voters = {};
-  /// Facts about this build and its update that leave the node ready, each as a sentence.
+  /// Facts about this build, its update and its disk that leave the node ready, each as a sentence.
   std::vector<std::string> remarks = {};
   std::uint32_t service_version = 0; ///< in use; 0: the service declares no common version
   /// The uses of the `certificates` that stay, because their files are now invalid.

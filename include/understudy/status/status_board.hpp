@@ -164,6 +164,15 @@ inline void add_voters(node_status& s, const status_notes& notes) {
     s.awaited_voters += " and of " + names_among(in.members, in.outgoing);
 }
 
+/// A write that waits for space, or for lost files, shows no slow disk.
+inline void add_slow_disk(node_status& s, const status_notes& notes) {
+  const auto time = notes.core.slow_sync_time;
+  if (time == interval{0} || notes.disk_full || !notes.lost_files.empty())
+    return;
+  s.slow_sync_time = std::chrono::duration_cast<std::chrono::milliseconds>(time);
+  s.remarks.push_back(disk_remark(s));
+}
+
 /// Returns the version in use of a service with one version, or else 0.
 [[nodiscard]] inline std::uint32_t service_version_in(const status_notes& notes) {
   if (const auto& roster = notes.core.committed.content; notes.measures.replica.has_one_version)
@@ -238,8 +247,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.divergences = notes.divergences;
   s.relay = notes.relay;
   s.disk_full = notes.disk_full;
-  if (!notes.disk_full && notes.lost_files.empty())
-    s.slow_sync_time = std::chrono::duration_cast<std::chrono::milliseconds>(core.slow_sync_time);
+  add_slow_disk(s, notes);
   s.draining = notes.draining || notes.announced_stop;
   s.application_problem = notes.application_problem;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;

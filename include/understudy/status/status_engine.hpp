@@ -34,8 +34,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
       out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
   for (const auto& one : s.remarks)
     out << ", " << one;
-  if (const auto disk = detail::disk_remark(s); !disk.empty())
-    out << ", " << disk;
+  if (s.disk_full)
+    out << ", its disk is full";
   if (s.has_lost_files())
     out << ", " << s.obstacle.detail;
   if (s.stopped)
