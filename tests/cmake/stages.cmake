@@ -43,5 +43,5 @@ understudy_stage(headers compatibility.job_service_header_only)
 understudy_usual_time(150
   docs.commands docs.tutorial example.cluster_demo.paused example.node.quiet_watcher
   example.node.scale install.* processes.identity processes.ways_to_wait testing.seeds
-  ui.browser ui.chat compatibility.ticket_shop)
+  ui.browser ui.chat compatibility.released_core compatibility.ticket_shop)
 understudy_usual_time(300 install.consume_fetched install.fetched_manual model sweep)

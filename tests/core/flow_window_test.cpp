@@ -120,6 +120,34 @@ TEST_CASE("a cut that shortens no round is undone") {
   CHECK(it.play(3, true, 1'000) == 1'000);
 }
 
+TEST_CASE("a new window stays open if its first rounds are long by chance") {
+  receiver it{.base = 16ms, .cost = 0us};
+  it.play(1, true, 1);
+  for (const interval base : {440ms, 260ms, 200ms, 210ms, 120ms, 220ms, 220ms, 190ms}) {
+    it.base = base;
+    it.play(1);
+  }
+  CHECK(it.window.limit().items >= detail::flow_window::first_limit.items / 2);
+}
+
+TEST_CASE("one pause in the first rounds does not widen the backlog") {
+  receiver it;
+  it.play(2);
+  it.base = 1s;
+  it.play(1, true, 1);
+  it.base = 1ms;
+  CHECK(it.cost * static_cast<int>(it.play(5)) <= 2 * backlog);
+}
+
+TEST_CASE("two steps of the cost close an older window at once") {
+  receiver it{.cost = 100us};
+  it.play(20);
+  it.cost = 800us;
+  it.play(2);
+  it.cost = 4'800us;
+  CHECK(it.cost * static_cast<int>(it.play(4)) <= 2 * backlog);
+}
+
 TEST_CASE("costlier items are not taken for chance") {
   receiver it{.cost = 10us};
   it.play(20);

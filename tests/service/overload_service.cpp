@@ -2,10 +2,15 @@
 //
 // The service of the test `overload`. It holds a lock, and runs a singleton. Its data is in the
 // directory DISK. While the file `slow` exists, that disk is uneven and stores 2 MB a second.
+//
+// With CUT_OFF, the node writes all the time, and the file `cut` cuts it off. With CLIENT_OF, the
+// program is a client of that address. For each line of input, it prints the result of a write.
 
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/singleton.hpp>
 #include <understudy/named.hpp>
+#include <understudy/parts.hpp>
+#include <understudy/remote_client.hpp>
 #include <understudy/service.hpp>
 #include <understudy/storage/store_in.hpp>
 #include <understudy/structures/combined.hpp>
@@ -109,6 +114,37 @@ struct uneven_disk : understudy::any_store {
   std::minstd_rand chance{std::random_device{}()};
 };
 
+/// Loses these messages to other nodes while the file `cut` exists.
+template <class... Messages> struct cable : understudy::basic_part {
+  using outbound_messages = understudy::type_list<Messages...>;
+
+  void on(understudy::outbound, understudy::member_id to, auto& what, understudy::instant,
+          understudy::part_outbox& out) {
+    if (!std::filesystem::exists("cut"))
+      out.send(to, std::move(what));
+  }
+};
+
+void keep_writing(understudy::service<shop>& here) {
+  here.keep(std::jthread{[node = here.node()](const std::stop_token& stop) {
+    for (; !stop.stop_requested(); work_for(10ms))
+      static_cast<void>(node.member<ledger>().submit(books::note{}));
+  }});
+  std::cerr << "keeps writing\n";
+}
+
+int run_client(const std::string& address) {
+  understudy::networked_config config;
+  caf::actor_system system{config};
+  const auto client
+      = understudy::connect_client<shop>(system, understudy::remote_options{{address}}).value();
+  for (std::string line; std::getline(std::cin, line);) {
+    const auto got = client.member<ledger>().submit(books::note{}, 5s).get();
+    std::cout << (got ? "written" : got.error().detail) << '\n' << std::flush;
+  }
+  return 0;
+}
+
 caf::behavior idle(caf::event_based_actor*) {
   std::cerr << "runs the singleton\n";
   return {[](int) {}};
@@ -134,15 +170,22 @@ void start(understudy::service<shop>& here) {
 } // namespace
 
 int main(int argc, char** argv) {
-  understudy::service_options options;
-  options.admin.api = understudy::describe<shop, seat>();
+  using namespace understudy;
+  if (const auto* address = std::getenv("CLIENT_OF"))
+    return run_client(address);
+  service_options options;
+  options.admin.api = describe<shop, seat>();
   options.admin.offers = {"ledger.book",   "ledger.upload",        "ledger.note",
                           "ledger.report", "ledger.count_uploads", "jobs.push",
                           "jobs.claim",    "jobs.acknowledge",     "seat/sell"};
   if (const auto* directory = std::getenv("DISK"))
-    options.node.store = [path = std::string{directory}](const understudy::store_wish& wish) {
-      return understudy::open_any(understudy::store_in(path)(wish).map(
-          [](auto store) { return uneven_disk{std::move(store)}; }));
+    options.node.store = [path = std::string{directory}](const store_wish& wish) {
+      return open_any(
+          store_in(path)(wish).map([](auto store) { return uneven_disk{std::move(store)}; }));
     };
-  return understudy::run_service<shop>(argc, argv, start, options);
+  if (!std::getenv("CUT_OFF"))
+    return run_service<shop>(argc, argv, start, options);
+  options.node.parts = {in_front_of<forwarder>("calls", cable<requests, relayed_requests>{}),
+                        in_front_of<puller>("pulls", cable<pull_request, pull_more>{})};
+  return run_service<shop>(argc, argv, keep_writing, options);
 }

@@ -1,14 +1,17 @@
 # The examples of the releases must compile and work unchanged. compatibility/ has a folder for each
 # release, with the examples that differ from those of all earlier releases.
 
-# Deployments in which half of the nodes have the monitor of the last release. They need its commit.
+# Simulated runs in which half of the nodes have the monitor or the raft core of the last release.
+# They need its commit.
 file(STRINGS "${PROJECT_SOURCE_DIR}/CHANGELOG.md" release REGEX "^## .*: commit " LIMIT_COUNT 1)
 string(REGEX REPLACE ".* " "" release "${release}")
 execute_process(COMMAND git cat-file -e ${release} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
   RESULT_VARIABLE lacks_release OUTPUT_QUIET ERROR_QUIET)
 if(lacks_release)
-  understudy_test(compatibility.released_monitor
-    sh -c "echo 'the history lacks commit ${release}' && exit 77")
+  foreach(part IN ITEMS monitor core)
+    understudy_test(compatibility.released_${part}
+      sh -c "echo 'the history lacks commit ${release}' && exit 77")
+  endforeach()
 else()
   set(sources "${tests}/testing/released_monitor")
   set(copy "${CMAKE_CURRENT_BINARY_DIR}/monitor_of_${release}")
@@ -22,6 +25,16 @@ else()
   target_link_libraries(test_released_monitor PRIVATE released_monitor understudy_test_main)
   understudy_reuse_code(test_released_monitor understudy_compiled_testing)
   understudy_test(compatibility.released_monitor test_released_monitor)
+
+  set(sources "${tests}/testing/released_core")
+  set(copy "${CMAKE_CURRENT_BINARY_DIR}/core_of_${release}")
+  add_custom_command(OUTPUT "${copy}/released/core.hpp" DEPENDS "${sources}/extract"
+    COMMAND "${sources}/extract" ${release} "${copy}" VERBATIM)
+  add_executable(test_released_core "${sources}/mixed_runs_test.cpp" "${copy}/released/core.hpp")
+  target_include_directories(test_released_core PRIVATE "${copy}")
+  target_link_libraries(test_released_core PRIVATE understudy_test_main)
+  target_compile_options(test_released_core PRIVATE ${understudy_optimization})
+  understudy_test(compatibility.released_core test_released_core)
 endif()
 
 if(NOT UNDERSTUDY_CAF)

@@ -51,6 +51,10 @@ TEST_CASE("F2: uneven syncs leave about the rate that the cluster has without wi
   CHECK_NOTHROW(burst_run{plan}.execute());
 }
 
+TEST_CASE("F3: the first uneven syncs do not close the leader's window on its senders") {
+  CHECK_NOTHROW(burst_run{testing::detail::draw_burst(7'680)}.execute());
+}
+
 TEST_CASE("faults in a burst leave each result true, and each sender's commands in their order") {
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     CAPTURE(seed);

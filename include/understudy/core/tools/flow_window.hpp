@@ -116,7 +116,7 @@ public:
                           ? std::min(took, known_.base ? known_.last : backlog * 3 / 2)
                           : std::min(took, known_.base.value_or(backlog));
     if (ended.open == 0)
-      known_.spread.add(ended.size.items, ended.size.bytes, took);
+      known_.spread.add(ended.size.items, ended.size.bytes, took, base);
     known_.base = base;
     if (took > base + allowed && ended.open == 0 && has_cut_in_vain(ended.size, took)
         && known_.spread.shortest() <= base + backlog) // a lasting delay becomes the base instead

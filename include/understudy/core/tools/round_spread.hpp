@@ -8,16 +8,22 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstddef>
 
 namespace understudy::detail {
 
 /// More load never makes a round shorter. So if one of two rounds is longer without more load,
 /// chance has caused the difference. The window's own changes thus add nothing to the spread.
+///
+/// That needs two such pairs, and a new window may be closed by then. So its first rounds count
+/// sooner. Later ones do not, because their items may have become costlier since an earlier round.
 class round_spread {
 public:
-  void add(std::size_t items, std::size_t bytes, interval took) {
+  /// `base` is the time of a round without load.
+  void add(std::size_t items, std::size_t bytes, interval took, interval base) {
     round added{items, bytes, took};
+    const auto early = count_ < recent_.size() ? 2 * beyond_load(added, base) : interval{0};
     interval largest{0};
     interval second{0}; // one pause shows no uneven disk
     for (auto& one : recent_) {
@@ -30,7 +36,8 @@ public:
       largest = std::max(largest, one.by_chance);
     }
     recent_[count_++ % recent_.size()] = added;
-    value_ = std::max({value_ - value_ / fading, second, std::min(added.by_chance, largest)});
+    value_
+        = std::max({value_ - value_ / fading, second, std::min(added.by_chance, largest), early});
   }
 
   /// Takes a delay that has remained with much less load.
@@ -53,6 +60,25 @@ private:
     interval took{0};
     interval by_chance{0};
   };
+
+  [[nodiscard]] static double share_of(std::size_t part, std::size_t whole) {
+    return static_cast<double>(part) / static_cast<double>(std::max<std::size_t>(whole, 1));
+  }
+
+  /// Returns the time of `one` that its load cannot explain, even if load has caused all delay of a
+  /// larger round. A much longer round may be a single pause.
+  [[nodiscard]] interval beyond_load(const round& one, interval base) const {
+    interval most{0};
+    for (const auto& larger : recent_)
+      if (one.items <= larger.items * 2 / 3 && one.bytes <= larger.bytes * 2 / 3
+          && one.took <= 2 * larger.took) {
+        const auto share
+            = std::max(share_of(one.items, larger.items), share_of(one.bytes, larger.bytes));
+        const auto load = std::chrono::duration_cast<interval>(share * (larger.took - base));
+        most = std::max(most, one.took - base - load);
+      }
+    return most;
+  }
 
   std::array<round, 12> recent_ = {};
   std::size_t count_ = 0;

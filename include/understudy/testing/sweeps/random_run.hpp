@@ -437,9 +437,12 @@ private:
     for (const auto& m : in.members)
       if (run_.runs(m.id) && (m.pinned || faults_.is_misrepresented(m)))
         return run_.name_of(m.id) + (m.pinned ? " is pinned" : " is shown as another build");
-    for (const auto id : run_.nodes())
+    for (const auto id : run_.nodes()) {
+      if (run_.now() - run_.life_of(id).entered < patience())
+        return run_.name_of(id) + " has just entered, and may still declare its types";
       if (const auto due = compaction_due(run_.part<raft_core>(id)); !due.empty())
         return run_.name_of(id) + " has " + due;
+    }
     return {};
   }
 
