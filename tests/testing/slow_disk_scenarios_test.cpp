@@ -64,7 +64,9 @@ TEST_CASE("L17 to L19: a quick candidate waits for the vote of a slow voter") {
 }
 
 TEST_CASE("L17 to L19: a slow listener keeps its leader, and never campaigns") {
-  slow_disks_run{{.is_slow = {false, false, false, true}, .sync_min = 2s}}.execute();
+  for (const interval pause : {100ms, 400ms})
+    slow_disks_run{{.is_slow = {false, false, false, true}, .sync_min = 2s, .write_pause = pause}}
+        .execute();
 }
 
 TEST_CASE("L17 to L19: the disks of any set of nodes become slow, and recover") {
