@@ -527,7 +527,9 @@ TEST_CASE("a passing error is an event for a caller that asks a stream for event
         == 503);
   CHECK(client.Get("/mine/a", events)->body.starts_with("retry: 1000\n"));
   CHECK(client.Delete("/mine/a", events)->status == 503);
-  CHECK(client.Get("/watch?%", events)->status == 400);
+  wire raw{busy.server.address().port}; // a newer httplib would encode the target
+  raw.say("GET /watch?% HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r\n\r\n");
+  CHECK(raw.hear(12) == "HTTP/1.1 400");
 }
 
 TEST_CASE("a reader that takes nothing loses its stream") {
