@@ -52,19 +52,23 @@ TEST_CASE("a write that was open during a pause of the process does not keep a n
   CHECK(node.decide({.disk_fails = true}, true));
 }
 
-TEST_CASE("a restarted node is a running member once a current roster shows it without a mark") {
+TEST_CASE("a restarted node is a running member soon after a current roster shows it unmarked") {
   auto roster = membership_test::group(3, {1, 2, 3});
-  const auto enters_after = [&](instant fresh_at) {
+  const auto limit = roster.rules.evict_after();
+  const auto after = [&](instant fresh_at, interval passed) {
     auto node = of_node(rejoin_rule::if_away, true);
-    node.update(
-        {.fresh_at = fresh_at, .committed = {{9}, std::make_shared<const configuration>(roster)}},
-        instant{1h});
-    return node.decide({}, true);
+    const core_view view{.fresh_at = fresh_at,
+                         .committed = {{9}, std::make_shared<const configuration>(roster)}};
+    node.update(view, instant{1h});
+    node.update(view, instant{1h} + passed);
+    return node;
   };
-  CHECK(enters_after({})); // its own log may be outdated
-  CHECK_FALSE(enters_after(instant{1h}));
+  CHECK(after({}, limit).decide({}, true)); // its own log may be outdated
+  CHECK(after(instant{1h}, limit - 1ms).decide({}, true));
+  CHECK_FALSE(after(instant{1h}, limit - 1ms).decide({.evicted_by_operator = true}, true));
+  CHECK_FALSE(after(instant{1h}, limit).decide({}, true));
   membership_test::at(roster, 2).status = standing::evicted;
-  CHECK(enters_after(instant{1h}));
+  CHECK(after(instant{1h}, limit).decide({}, true));
 }
 
 } // namespace reentry_test

@@ -46,6 +46,19 @@ TEST_CASE("a node that was evicted while it was stopped enters again") {
   CHECK(x.bump(x.successor_of(x.c)) == 1);
 }
 
+TEST_CASE("a node that returns while slow disks store its eviction enters again") {
+  cluster x{rejoin_rule::if_away};
+  for (const auto voter : {x.a, x.b, x.c})
+    x.run.set_rates(voter, {.sync_min = 700ms, .sync_max = 700ms});
+  const auto before = x.end(x.a);
+  x.run.crash(x.d);
+  x.wait([&] { return x.end(x.a) > before; });
+  REQUIRE(x.run.restart(x.d) == x.d);
+  x.run.run_for(300ms);
+  REQUIRE(x.commit(x.d) == before); // it is up to date, and has seen no eviction
+  CHECK(x.bump(x.successor_of(x.d)) == 1);
+}
+
 TEST_CASE("a newcomer that was evicted before it learned of its admission enters again") {
   cluster x{rejoin_rule::if_away};
   const auto e = x.run.enter("e");

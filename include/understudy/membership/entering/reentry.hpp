@@ -35,19 +35,19 @@ public:
     if (const auto& newest = view.newest.content; newest && was_away_) // the commit index may trail
       if (const auto* own = find(*newest, options_->self.id))
         is_pinned_ = has_lasting_pin(*newest, *own);
-    if (!was_away_ || !view.committed.content)
-      return;
-    const auto* own = find(*view.committed.content, options_->self.id);
-    const bool is_current = view.leads ? view.term_committed : view.fresh_at != instant{};
-    was_away_ = !(is_current && own && own->status == standing::present);
+    if (was_away_ && is_back(view)) {
+      was_away_ = false;
+      returning_until_ = now + view.committed.content->rules.evict_after();
+    }
+    has_just_returned_ = now < returning_until_;
   }
 
   /// Returns true if the node enters again. `admitted` is false if it never learned of its entry.
   bool decide(const core_view& view, bool admitted) {
     if (options_->rejoin == rejoin_rule::never || view.unfit || has_bad_disk_)
       return false;
-    is_wanted_ = was_away_ || !admitted
-                 || (options_->rejoin == rejoin_rule::always && !view.evicted_by_operator);
+    const bool may_rejoin = options_->rejoin == rejoin_rule::always || has_just_returned_;
+    is_wanted_ = was_away_ || !admitted || (may_rejoin && !view.evicted_by_operator);
     return is_wanted_;
   }
 
@@ -70,8 +70,20 @@ public:
   }
 
 private:
+  [[nodiscard]] bool is_back(const core_view& view) const {
+    const bool is_current = view.leads ? view.term_committed : view.fresh_at != instant{};
+    if (!is_current || !view.committed.content)
+      return false;
+    const auto* own = find(*view.committed.content, options_->self.id);
+    return own && own->status == standing::present;
+  }
+
   std::shared_ptr<const monitor_options> options_;
   bool was_away_;
+  /// On slow disks, an eviction for the absence may commit seconds after the return. The leader
+  /// decides no further one within `evict_after_ms`.
+  bool has_just_returned_ = false;
+  instant returning_until_ = {};
   bool is_pinned_ = options_->self.pinned;
   /// After a pause of the process, an open write looks like a hanging disk for a moment. So a
   /// failure counts only if it lasts for `suspect_after`.
