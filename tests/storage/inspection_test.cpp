@@ -55,6 +55,15 @@ bool has_line(const storage::inspection& in, std::string_view text) {
       in.log, [&](const std::string& line) { return line.find(text) != std::string::npos; });
 }
 
+storage::inspected_file inspected(const std::shared_ptr<faulty_disk>& disk,
+                                  const std::string& name) {
+  faulty_directory in{disk};
+  const auto found = storage::inspect(in);
+  const auto file = std::ranges::find(found.files, name, &storage::inspected_file::name);
+  REQUIRE(file != found.files.end());
+  return *file;
+}
+
 } // namespace
 
 TEST_CASE("a sound directory is shown whole, and nothing in it is changed") {
@@ -133,6 +142,45 @@ TEST_CASE("a torn end and foreign files are told from damage") {
     REQUIRE(found.refusal);
     CHECK(found.refusal->code == errc::storage_foreign);
   }
+}
+
+TEST_CASE("an inspection reports a read error as damage of that file") {
+  const auto disk = used_disk();
+  call_fault fault{.call = disk_call::read, .name = "synced"};
+  SUBCASE("of the synced mark") {}
+  SUBCASE("of a segment's records") {
+    fault.name = storage::to_string(storage::segment_name{1, {1}});
+    fault.nth = 2;
+  }
+  disk->fail_call(fault);
+  CHECK(inspected(disk, fault.name).damage.starts_with("read from " + fault.name));
+}
+
+TEST_CASE("an inspection explains the remains of a crash, which are not damage") {
+  const auto disk = std::make_shared<faulty_disk>();
+  auto store = open_store(disk).value();
+  auto image = std::make_shared<snapshot>(snapshot{.at = {{5}, {1}}});
+  image->digest = digest_of(image->image.view());
+  REQUIRE(store.write(
+      {.base = image, .keep = log_index{5}, .entries = {entry_of(6, 1, made_of({7, 8}, {8}))}}));
+  REQUIRE(store.close());
+  const auto segment = storage::to_string(storage::segment_name{1, {6}});
+  disk->put("synced", {});
+  disk->put("ballot-a.new", {});
+  faulty_directory in{disk};
+  storage::record last;
+  const auto found = storage::inspect(
+      in, [&](const std::string&, const storage::record& r, const std::string&) { last = r; });
+  CHECK_FALSE(found.refusal);
+  CHECK(has_line(found, "newest configuration, of entry 6: 2 members, voters 8"));
+  CHECK(has_line(found, "the last 1 records may be unconfirmed"));
+  CHECK(inspected(disk, "synced").content == "unreadable, but no data is lost");
+  CHECK(inspected(disk, "ballot-a.new").content == "unfinished; the next start removes it");
+  CHECK(inspected(disk, segment).content.ends_with(", begins after a snapshot"));
+  disk->flip_bit(segment, 8 * (last.offset + storage::record_header_bytes));
+  const auto torn = inspected(disk, segment);
+  CHECK(torn.content.ends_with("then reading stopped: the content does not match its checksum"));
+  CHECK(torn.damage.empty());
 }
 
 } // namespace inspection_test

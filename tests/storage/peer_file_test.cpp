@@ -41,4 +41,20 @@ TEST_CASE("an I/O error is not taken for missing records") {
   CHECK(storage::peers_in(in).value().text() == "first");
 }
 
+TEST_CASE("a file of peers that is too short for its digest counts as empty") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  disk->put(storage::peers_file, bytes{"short"}.view());
+  CHECK(storage::peers_in(in).value().empty());
+}
+
+TEST_CASE("the stored peers stay if the directory cannot be listed") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  REQUIRE(storage::store_peers(in, bytes{"first"}));
+  disk->fail_call(1, errc::storage_failed, testing::disk_call::list);
+  CHECK_FALSE(storage::store_peers(in, bytes{"second"}));
+  CHECK(storage::peers_in(in).value().text() == "first");
+}
+
 } // namespace peer_file_test

@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -226,6 +227,69 @@ TEST_CASE("a removed file keeps its content for another reader when one handle i
   std::array<std::byte, 1> read{};
   CHECK(reader->read(20 << 20, read) == std::size_t{1});
   CHECK(read == last);
+}
+
+TEST_CASE("a call that the system refuses names the call and the file") {
+  const scratch where;
+  const auto in = hold(where);
+  const auto check = [&](const auto& done, const std::string& call, const std::string& name) {
+    REQUIRE_FALSE(done);
+    CHECK(done.error().code == errc::storage_failed);
+    CHECK(done.error().detail.starts_with(call + ' ' + where.path(name) + ": "));
+  };
+  const std::string too_long(1'000, 'x');
+  check(in->has(too_long), "read the attributes of", too_long);
+
+  storage::posix_file closed{descriptor{}, where.path("closed")};
+  std::array<std::byte, 1> one{};
+  check(closed.size(), "read the size of", "closed");
+  check(closed.read(0, one), "read from", "closed");
+  check(closed.truncate(0), "truncate", "closed");
+  check(closed.sync(), "sync", "closed");
+
+  REQUIRE(in->make_subdirectory("aside-1"));
+  REQUIRE(in->list());
+  std::filesystem::remove(where.path("aside-1"));
+  check(in->sync(), "sync", "aside-1");
+}
+
+TEST_CASE("a removed directory counts as a full disk") {
+  const scratch where;
+  const auto in = hold(where);
+  std::filesystem::remove(where.path());
+  const auto made = in->create("a");
+  REQUIRE_FALSE(made);
+  CHECK(made.error() == failure{errc::storage_full, where.path() + ": the directory was removed"});
+}
+
+TEST_CASE("a store that has lost a file confirms no writes until the file is back") {
+  const scratch where;
+  const scratch away;
+  auto store = durable_store::open(hold(where), store_owner, small_segments).value();
+  auto image = std::make_shared<snapshot>(snapshot{.at = {{1}, {1}}});
+  image->digest = digest_of(image->image.view());
+  REQUIRE(store.write(write_of_entries(1, 2)));
+  REQUIRE(store.write({.base = image}));
+  REQUIRE(store.sync());
+  std::uint64_t last = 2;
+  for (const auto& name : {std::string{"ballot-b"}, storage::snapshot_name(image->at),
+                           storage::to_string(storage::segment_name{1, {1}})}) {
+    CAPTURE(name);
+    std::filesystem::rename(where.path(name), away.path(name));
+    const auto checked = store.check_files();
+    REQUIRE_FALSE(checked);
+    CHECK(checked.error().code == errc::storage_missing);
+    CHECK(checked.error().detail.starts_with(where.path(name) + " was removed or replaced"));
+    REQUIRE(store.write({.entries = {entry_of(++last, 1)}}));
+    const auto synced = store.sync();
+    REQUIRE_FALSE(synced);
+    CHECK(synced.error() == failure{errc::storage_full, checked.error().detail});
+    std::filesystem::rename(away.path(name), where.path(name));
+    REQUIRE(store.check_files());
+    REQUIRE(store.sync());
+  }
+  REQUIRE(store.close());
+  CHECK(durable_store::open(hold(where), store_owner).value().last().index == log_index{5});
 }
 
 } // namespace posix_directory_test
