@@ -188,4 +188,41 @@ TEST_CASE("values of any size pass through a streamed image unchanged") {
   CHECK_FALSE(storage::decode_image(made, [&](auto& from) { from(texts_read); }));
 }
 
+TEST_CASE("a draft that cannot be completed says why, and leaves no file") {
+  bench b;
+  const auto draft = b.store.drafts()({.at = {{60}, {1}}});
+  failure wanted{errc::storage_failed, "the disk has changed a new snapshot"};
+  SUBCASE("the disk changes its data") {
+    REQUIRE(draft->append(image_of(1'000).view()));
+    b.disk->flip_bit(storage::snapshot_name({{}, {1}}) + ".new", 8 * 170);
+  }
+  SUBCASE("the disk cannot read its data") {
+    REQUIRE(draft->append(image_of(1'000).view()));
+    b.disk->fail_call(1, errc::storage_failed, disk_call::read);
+    wanted.detail = "read from snapshot-";
+  }
+  SUBCASE("the store closes first") {
+    REQUIRE(b.store.close());
+    wanted = {errc::stopped, "the store is closed"};
+  }
+  const auto made = draft->finish();
+  REQUIRE_FALSE(made);
+  CHECK(made.error().code == wanted.code);
+  CHECK(made.error().detail.starts_with(wanted.detail));
+  CHECK(b.files("snapshot-") == 0);
+}
+
+TEST_CASE("a store stops if a snapshot that overtakes waiting writes cannot be renamed (D4)") {
+  bench b;
+  const auto made = b.draft(60, image_of(100)).value();
+  b.disk->limit_room(b.disk->bytes_taken());
+  REQUIRE(b.write(write_of_entries(101, 200)).error().code == errc::storage_full);
+  b.disk->fail_call(1, errc::storage_failed, disk_call::rename);
+  const auto done = b.store.write({.base = made});
+  REQUIRE_FALSE(done);
+  CHECK(done.error().code == errc::storage_failed);
+  CHECK(b.store.sync().error() == done.error());
+  CHECK(open_store(b.disk->clone()).value().last().index >= log_index{100});
+}
+
 } // namespace file_draft_test

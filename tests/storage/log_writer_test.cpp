@@ -20,6 +20,7 @@ struct orders {
   bool fail_sync = false;
   bool full = false;
   bool fail_ballot = false;
+  bool lost = false;
   int writes = 0;
   int syncs = 0;
   int ballots = 0;
@@ -69,6 +70,20 @@ private:
 struct leaving_store : obedient_store {
   using obedient_store::obedient_store;
   [[nodiscard]] log_index left_out() const { return {9}; }
+};
+
+/// A store that notices the loss of its files.
+class checking_store : public obedient_store {
+public:
+  explicit checking_store(std::shared_ptr<orders> o) : obedient_store{o}, orders_{std::move(o)} {}
+
+  expected<void> check_files() {
+    orders_->full = orders_->lost;
+    return orders_->lost ? fail(errc::storage_missing, "removed") : expected<void>{};
+  }
+
+private:
+  std::shared_ptr<orders> orders_;
 };
 
 template <class Store> struct bench_of {
@@ -224,6 +239,22 @@ TEST_CASE("a ballot that could not be stored stops the node, full disk or not (D
   b.write(2);
   b.writer.settle({}, b.out);
   CHECK(b.out.notices.size() == 2);
+}
+
+TEST_CASE("the writer checks the files of an idle store periodically, and reports a loss once") {
+  bench_of<checking_store> b;
+  const auto period = log_writer<checking_store>::check_after;
+  b.writer.settle({}, b.out);
+  b.store->lost = true;
+  b.writer.settle(instant{} + period / 2, b.out);
+  CHECK(b.out.notices.empty());
+  b.writer.settle(instant{} + period, b.out);
+  b.writer.settle(instant{} + 2 * period, b.out);
+  REQUIRE(b.out.notices.size() == 1);
+  const auto& event = b.out.notices[0].get<node_event>();
+  CHECK(event.what == node_event::kind::storage_full);
+  CHECK(event.code == errc::storage_missing);
+  CHECK(event.detail == "removed");
 }
 
 } // namespace log_writer_test

@@ -131,4 +131,19 @@ TEST_CASE("behind the end there is nothing, a torn write, or proof that it was s
   CHECK(behind(damaged, 1'000) == log_tail::torn); // from there on it proves nothing
 }
 
+TEST_CASE("a read error within a large record is not taken for the end of the records") {
+  with_content large{records_of({std::string(read_window_bytes, 'x')})};
+  record_reader reader{*large.from, salt, start, *large.from->size()};
+  large.disk->fail_call(2, errc::storage_failed, testing::disk_call::read);
+  const auto next = reader.next();
+  REQUIRE_FALSE(next);
+  CHECK(next.error().detail.starts_with("read from file"));
+}
+
+TEST_CASE("the search for records stops at the end of a file that is shorter than the limit") {
+  const with_content blank{std::vector<std::byte>(64)};
+  CHECK(look_behind(*blank.from, salt, start.offset, 10 << 20) == log_tail::nothing);
+  CHECK(blank.disk->calls(testing::disk_call::read) == 1);
+}
+
 } // namespace record_reader_test

@@ -8,6 +8,7 @@
 #include "storage/support/store_workload.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -127,6 +128,61 @@ TEST_CASE("a store that does not stream returns no runs") {
   REQUIRE(store.write({.commit = store.last()}));
   CHECK(store.take_runs().empty());
   CHECK_FALSE(store.drafts());
+}
+
+TEST_CASE("a run reports a segment that has changed or cannot be read") {
+  const auto disk = std::make_shared<faulty_disk>();
+  auto writer = open_store(disk).value();
+  REQUIRE(writer.write({.entries = {entry_of(1, 1), entry_of(2, 1)}}));
+  REQUIRE(writer.close());
+  auto store = open_store(disk, {.segment_bytes = 4'096, .streams = true}).value();
+  REQUIRE(store.write({.commit = store.last()}));
+  const auto run = store.take_runs().at(0);
+  REQUIRE(run.read());
+  const auto name = storage::to_string(storage::segment_name{1, {1}});
+  failure wanted{errc::storage_damaged, name + " at byte 128: the log has changed on the disk"};
+  SUBCASE("a bit has flipped") {
+    disk->flip_bit(name, 8 * 170);
+  }
+  SUBCASE("the file ends within the header of a record") {
+    disk->resize(name, 140);
+  }
+  SUBCASE("the file ends within the payload of a record") {
+    disk->resize(name, 170);
+  }
+  SUBCASE("the disk fails") {
+    disk->fail_call(1, errc::storage_failed, disk_call::read);
+    wanted = {errc::storage_failed, "read from " + name + ": input/output error (simulated)"};
+  }
+  const auto read = run.read();
+  REQUIRE_FALSE(read);
+  CHECK(read.error() == wanted);
+}
+
+TEST_CASE("a run never returns valid records that are not its entries") {
+  faulty_directory in{std::make_shared<faulty_disk>()};
+  const storage::open_segment segment{.content = in.create("segment").value()};
+  const auto second = entry_of(2, 1);
+  const storage::entry_record image{second};
+  std::vector<std::byte> payload(image.size_bytes());
+  image.write(payload.data());
+  std::string place = "at byte 216";
+  SUBCASE("another entry") {}
+  SUBCASE("a record that is too short for an entry") {
+    payload.resize(8);
+    place = "at byte 128";
+  }
+  storage::record_batch batch{segment.salt, segment.first_record()};
+  batch.add(storage::record_kind::entry, 0, payload);
+  REQUIRE(segment.content->write(batch.start().offset, batch.view()));
+  storage::run_index index{1};
+  index.add(segment, batch.start(), batch.end().offset, {1});
+  index.add(segment, batch.end(), batch.end().offset + 88, {2});
+  index.commit({1});
+  const auto read = index.take().at(0).read();
+  REQUIRE_FALSE(read);
+  CHECK(read.error().code == errc::storage_damaged);
+  CHECK(read.error().detail.ends_with(place + ": the log has changed on the disk"));
 }
 
 } // namespace run_index_test

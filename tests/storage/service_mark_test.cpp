@@ -98,4 +98,34 @@ TEST_CASE("a node does not start if it cannot open the mark of its service") {
   CHECK(why.find("aside-0/service") != std::string::npos);
 }
 
+TEST_CASE("a mark that a full disk refuses is written by a later start") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  disk->fail_call(1, errc::storage_full, testing::disk_call::write);
+  CHECK(storage::mark_service(in, "stock"));
+  CHECK(storage::service_in(in) == "");
+  REQUIRE(storage::mark_service(in, "stock"));
+  CHECK(storage::service_in(in) == "stock");
+}
+
+TEST_CASE("a node does not start if it cannot write the mark of its service") {
+  const scratch where;
+  std::filesystem::create_directories(where.path("aside-0/service.new"));
+  std::string why;
+  CHECK(start_in(where, "stock", &why) == errc::storage_failed);
+  CHECK(why.starts_with("create " + where.path("aside-0/service.new")));
+}
+
+TEST_CASE("a new incarnation archives nothing if a file only resembles a segment") {
+  const scratch where;
+  REQUIRE(start_in(where, "stock") == errc::none);
+  const std::string name = "segment-00000000000000000001-0000000000000000copy";
+  std::ofstream{where.path(name)} << "x";
+  const auto anew = store_in(where.path())({.newcomer = {{7}, 8}, .anew = true});
+  REQUIRE_FALSE(anew);
+  CHECK(anew.error().code == errc::storage_foreign);
+  CHECK(anew.error().detail.find(name) != std::string::npos);
+  CHECK_FALSE(std::filesystem::exists(where.path("aside-1")));
+}
+
 } // namespace service_mark_test

@@ -4,7 +4,11 @@
 
 #include <doctest/doctest.h>
 
+#include <cstddef>
+#include <functional>
 #include <memory>
+#include <new>
+#include <span>
 #include <stdexcept>
 #include <utility>
 
@@ -27,6 +31,30 @@ template <class N> sibling_message answer_to(N what, snapshot_stager stage = {})
 
 std::shared_ptr<const snapshot> some_snapshot() {
   return std::make_shared<snapshot>(snapshot{.at = {{7}, {2}}, .digest = 9});
+}
+
+using outcome = std::function<expected<void>()>;
+
+/// A draft whose appends end as a test decides.
+class scripted_draft final : public snapshot_draft {
+public:
+  explicit scripted_draft(outcome of_append) : of_append_{std::move(of_append)} {}
+  expected<void> append(std::span<const std::byte>) override { return of_append_(); }
+  expected<snapshot> finish() override { return snapshot{}; }
+
+private:
+  outcome of_append_;
+};
+
+/// Returns the writer's reply to a chunk whose append ends with `of_append`.
+sibling_message answer_to_chunk(const outcome& of_append) {
+  snapshot_writer writer{
+      {}, [&](const snapshot_head&) { return std::make_unique<scripted_draft>(of_append); }};
+  store_chunk chunk{.attempt = {1}, .chunk = {.size = 1, .data = bytes{"x"}}};
+  outbox out;
+  writer.on(chunk, {}, out);
+  REQUIRE(out.notices.size() == 1);
+  return std::move(out.notices.front());
 }
 
 } // namespace
@@ -85,6 +113,13 @@ TEST_CASE("a discarded object is destroyed by the writer, and only after its oth
   CHECK_FALSE(watched.expired());
   writer.settle({}, out);
   CHECK(watched.expired());
+}
+
+TEST_CASE("a disk error while a chunk is stored stops the node, but a lack of memory does not") {
+  const auto broken = answer_to_chunk([] { return fail(errc::storage_failed, "EIO"); });
+  CHECK(broken.get<store_failed>().why == "EIO");
+  const auto refused = answer_to_chunk([]() -> expected<void> { throw std::bad_alloc{}; });
+  CHECK(refused.get<chunk_stored>().why.code == errc::overloaded);
 }
 
 } // namespace snapshot_writer_test

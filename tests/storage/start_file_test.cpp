@@ -98,4 +98,16 @@ TEST_CASE("an I/O error neither hides nor erases the list of starts") {
   CHECK(storage::starts_in(in, somebody) == all);
 }
 
+TEST_CASE("the first start reports a failed mkdir, and a file that was cut short is still read") {
+  const auto disk = std::make_shared<testing::faulty_disk>();
+  testing::faulty_directory in{disk};
+  start_list all;
+  all.add(start_of(1));
+  disk->fail_call(1, errc::storage_failed, testing::disk_call::make_subdirectory);
+  CHECK_FALSE(storage::store_newest_start(in, somebody, all));
+  REQUIRE(storage::store_newest_start(in, somebody, all));
+  disk->resize(storage::starts_file, 4096 + 50);
+  CHECK(storage::starts_in(in, somebody) == all);
+}
+
 } // namespace start_file_test

@@ -358,4 +358,29 @@ TEST_CASE("whichever call fails while a store writes and closes, the error is fi
   }
 }
 
+TEST_CASE("a store stops if it cannot begin a segment for a truncation (D4)") {
+  const auto disk = disk_after_stop();
+  auto store = open_store(disk).value();
+  const std::string fills_segment(5'000, 'x');
+  REQUIRE(store.write({.entries = {entry_of(101, 1, fills_segment.c_str())}}));
+  REQUIRE(store.sync());
+  disk->fail_call(1, errc::storage_failed, disk_call::create);
+  const auto done = store.write({.keep = log_index{50}});
+  REQUIRE_FALSE(done);
+  check_io_error(done.error());
+  CHECK(store.sync().error() == done.error());
+  CHECK(open_store(disk->clone()).value().last().index == log_index{101});
+}
+
+TEST_CASE("a start reports a failure to begin the log after an installed snapshot") {
+  forged_store store;
+  store.put(store.snapshot_file, store.snapshot_head, {store.image});
+  const auto start = [](const disk_ptr& on) { return open_store(on); };
+  fail_each_call(store.disk, start, [&](const disk_ptr& failing) {
+    if (const auto first = start(failing); !first)
+      check_io_error(first.error());
+    CHECK(start(failing->after_crash(lose_unsynced())).value().last() == log_position{{2}, {1}});
+  });
+}
+
 } // namespace store_recovery_test

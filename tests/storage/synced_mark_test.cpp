@@ -28,4 +28,11 @@ TEST_CASE("an I/O error is not taken for a missing synced mark") {
   CHECK(synced_mark::read(in, owner).value() == at);
 }
 
+TEST_CASE("a commit position is not recorded before any position is synced") {
+  testing::faulty_directory in{std::make_shared<testing::faulty_disk>()};
+  const storage::file_owner owner{.node = {5}, .start = 6};
+  REQUIRE(synced_mark::open(in, false, owner).value().record_commit({{3}, {1}}, owner));
+  CHECK_FALSE(synced_mark::read(in, owner).value());
+}
+
 } // namespace synced_mark_test
