@@ -107,4 +107,14 @@ TEST_CASE_FIXTURE(fixture, "a call that has waited too long expires, and takes n
   CHECK(lobby.has_calls());
 }
 
+TEST_CASE_FIXTURE(fixture, "commands behind the waiting requests have the limit calls_max") {
+  lobby = lobby_type{{.calls_max = 3, .waiting_max = 2}};
+  for (int number = 1; number <= 6; ++number) {
+    numbered_call command{number};
+    lobby.hold_back(command, now, refuser());
+  }
+  CHECK(results == std::vector{errc::overloaded});
+  CHECK(take(10) == std::vector{1, 2, 3, 4, 5});
+}
+
 } // namespace call_lobby_test

@@ -26,6 +26,8 @@ TEST_CASE("I28: the rules name each call whose flags contradict its request or i
   CHECK(detail::broken_rule({.body = numbered, .phase = call_phase::parked}));
   CHECK(detail::broken_rule({.body = query{}, .phase = call_phase::proposed}));
   CHECK(detail::broken_rule({.body = query{}, .doubtful = true}));
+  CHECK(detail::broken_rule({.body = query{}, .own = true}));
+  CHECK(detail::broken_rule({.body = query{}, .phase = call_phase::sent}));
 }
 
 } // namespace call_rules_test

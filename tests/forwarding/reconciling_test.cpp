@@ -281,4 +281,14 @@ TEST_CASE("deferred calls count towards the limit of open calls") {
   CHECK(s.it.open_calls() == 2);
 }
 
+TEST_CASE("a command whose reply is too large counts as applied") {
+  fixture s;
+  s.follows(a);
+  s.hanging_call(1);
+  s.takes_seat(b);
+  s.answer_from(b, s.forwarded(b).id, fail(errc::reply_too_large));
+  CHECK(code_of(s.answer_to(1)) == errc::reply_too_large);
+  CHECK(s.event() == "1 call: 0 applied before, 1 applied now, 0 not applied");
+}
+
 } // namespace reconciling_test

@@ -6,6 +6,7 @@
 #include "drill.hpp"
 #include "support/zoned.hpp"
 
+#include <algorithm>
 #include <string>
 
 namespace admin_handler_test {
@@ -281,6 +282,49 @@ TEST_CASE("only a member itself declares its zone, and the journal gets no inval
   CHECK(judge(declare_zone{{2}, "east"}, {3}, {1}, now).error().code == errc::invalid_option);
   CHECK(describe(prefer_leader_zone{"east"}, now) == "prefer a leader in zone east");
   CHECK(describe(prefer_leader_zone{"a\nb"}, now).find('\n') == std::string::npos);
+}
+
+TEST_CASE("I15: the leader limits the open requests, and forgets the oldest of their replies") {
+  drill b{3};
+  const auto replies = [&](errc code) {
+    return static_cast<std::size_t>(std::ranges::count_if(b.sent, [&](const letter& l) {
+      const auto* reply = l.what.as<order_reply>();
+      return reply && (reply->result ? errc::none : reply->result.error().code) == code;
+    }));
+  };
+  const auto pin = [&](std::uint64_t id, bool is_pinned) {
+    b.tell(2, 1, order_request{{id}, pin_member{{3}, is_pinned}});
+  };
+  b.commits = false;
+  for (std::uint64_t id = 1; id <= admin_handler::orders_max + 1; ++id)
+    pin(id, true);
+  CHECK(replies(errc::overloaded) == 1);
+  b.commits = true;
+  b.commit();
+  CHECK(replies(errc::none) == admin_handler::orders_max);
+  pin(1'000, false);
+  pin(2, true); // a repetition, which only gets its reply
+  CHECK_FALSE(find(b.content(), {3})->pinned);
+  pin(1, true);
+  CHECK(find(b.content(), {3})->pinned);
+}
+
+TEST_CASE("a request that finds the leadership lost is not remembered as refused") {
+  drill b{3};
+  const order_request pin{{1}, pin_member{{3}, true}};
+  b.log().leader = {2}; // the monitor of node 1 does not know that yet
+  b.tell(2, 1, pin);
+  const auto* reply = b.sent.back().what.as<order_reply>();
+  REQUIRE(reply != nullptr);
+  REQUIRE_FALSE(reply->result);
+  CHECK(reply->result.error().code == errc::not_leader);
+  b.log().leader = {1};
+  b.tell(2, 1, pin);
+  CHECK(find(b.content(), {3})->pinned);
+}
+
+TEST_CASE("a transfer changes no roster") {
+  CHECK_FALSE(roster_change_of(transfer_leadership{{2}}));
 }
 
 } // namespace admin_handler_test

@@ -203,4 +203,13 @@ TEST_CASE("an old release is refused with the reason, and receives no configurat
   }));
 }
 
+TEST_CASE("an evicted member that is still in the roster is told that it was removed") {
+  fixture d;
+  d.knock(2);
+  d.b.refuses_roster = true; // so the leader cannot drop it
+  d.b.change(mark_member{{2}, standing::evicted});
+  d.knock(2);
+  CHECK(d.answers(2) == "none removed");
+}
+
 } // namespace admission_test

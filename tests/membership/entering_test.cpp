@@ -6,6 +6,9 @@
 
 #include "bench.hpp"
 
+#include <memory>
+#include <string>
+
 namespace entering_test {
 
 using namespace understudy;
@@ -462,6 +465,55 @@ TEST_CASE("the places of a seed's name are asked in its place, and new ones at o
   b.ask(7, seed_places{{100}, ids({8, 1})});
   b.run(1ms);
   CHECK(b.state(7) == membership::member);
+}
+
+TEST_CASE("a newcomer shows a temporary refusal as its obstacle, and asks again") {
+  auto b = cluster_of(1);
+  b.loses = [](const letter& l) { return l.what.is<enter_request>(); };
+  b.start(bench::options(7, {1}));
+  b.run(1ms);
+  b.tell(1, 7, enter_reply{.code = errc::overloaded, .detail = "too many newcomers"});
+  CHECK(b.obstacle(7).detail == "too many newcomers");
+  b.loses = {};
+  b.run(2s);
+  CHECK(b.state(7) == membership::member);
+}
+
+TEST_CASE("an admitted node believes a removal without proof only after long without a leader") {
+  const auto options = std::make_shared<const monitor_options>(bench::options(7, {1}));
+  const instant now{1h};
+  entering node{options};
+  node.returned(options->self, {5});
+  random_source random{1};
+  outbox out;
+  node.pump(now, random, nullptr, out);
+  const enter_reply of_old_release{.code = errc::removed};
+  CHECK_FALSE(node.heard({1}, of_old_release, now + options->entering_patience - 1ms, out));
+  CHECK(node.heard({1}, of_old_release, now + options->entering_patience, out));
+}
+
+TEST_CASE("a node that waits for further founders, or for a restore, says so") {
+  auto o = bench::options(1, {2, 3});
+  o.self.name = "a";
+  o.expect = 3;
+  SUBCASE("founding") {}
+  SUBCASE("restoring") {
+    o.restore = backup_offer{{{7}, {{17}, {2}}}};
+  }
+  bench b;
+  b.start(o);
+  b.ask(1, core_view{.founding = {.possible = true}});
+  b.run(1s);
+  CHECK_MESSAGE(b.obstacle(1).detail.find("1 of 3") != std::string::npos, b.obstacle(1).detail);
+}
+
+TEST_CASE("a member relays neither a request for admission nor its reply as a last hop") {
+  auto b = cluster_of(3);
+  const auto before = b.sent.size();
+  b.tell(3, 2, relayed{.peer = {1}, .what = enter_request{.newcomer = bench::options(7).self}});
+  b.tell(3, 2, relayed{.peer = {1}, .is_last_hop = true, .what = enter_reply{errc::removed}});
+  CHECK(b.sent.size() == before);
+  CHECK(b.state(2) == membership::member);
 }
 
 } // namespace entering_test

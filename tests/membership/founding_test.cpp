@@ -298,4 +298,35 @@ TEST_CASE("a name that has only the founder's own address is looked at for some 
   CHECK(b.clusters() == 1);
 }
 
+TEST_CASE("a seed's reply stops counting when its connection breaks") {
+  const auto founds = [](bool breaks) {
+    bench b;
+    b.start(bench::options(2, {1}));
+    b.start(founder_with_seeds(1, {2}));
+    b.run(1'900ms);
+    if (breaks)
+      b.lose_link(1, 2);
+    b.run(300ms);
+    return b.clusters() == 1;
+  };
+  CHECK(founds(false));
+  CHECK_FALSE(founds(true));
+}
+
+TEST_CASE("a founder tells a seed outside its new cluster of it, but only for a while") {
+  bench b;
+  b.start(bench::options(2, {9}));
+  b.loses = [](const letter& l) { return l.what.is<enter_request>(); };
+  b.start(founder_with_seeds(1, {2}));
+  b.run(3s);
+  REQUIRE(b.clusters() == 1);
+  b.stop(2);
+  const auto early = b.count_sent<census_reply>(1);
+  b.run(10min);
+  const auto late = b.count_sent<census_reply>(1);
+  CHECK(late > early);
+  b.run(10min);
+  CHECK(b.count_sent<census_reply>(1) == late);
+}
+
 } // namespace founding_test

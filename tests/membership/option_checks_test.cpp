@@ -42,6 +42,8 @@ TEST_CASE("each option that makes no sense is named") {
   CHECK(after([](auto& o) { o.self.id = {}; }) == list{"self: id must not be 0"});
   CHECK(after([](auto& o) { o.rules.max_voters = 64; })
         == list{"rules: max_voters must be from 1 to 63, and is 64"});
+  CHECK(after([](auto& o) { o.returning = own_record{{1}, {.id = {2}}}; })
+        == list{"returning must have the id and the start of self"});
   CHECK(after([](auto& o) { o.contacts.clear(); })
         == list{"contacts must name a seed, unless found is set"});
   CHECK(after([](auto& o) { o.contacts.resize(65); })

@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 
+#include "membership/bench.hpp"
 #include "node/builds.hpp"
 
 #include <chrono>
@@ -87,6 +88,25 @@ public:
   }
 
   std::vector<member_id> all;
+};
+
+/// The monitor of a founder with the first build, beside a log that the test can write.
+struct one_monitor : membership_test::bench {
+  explicit one_monitor(std::uint32_t protocol) {
+    auto own = founder(1);
+    own.self.protocol_version = protocol;
+    own.types = wire::detail::types_of(*builds::port<builds::first>());
+    start(own);
+    run(1s);
+  }
+
+  template <class Build> detail::recorded_layout record() {
+    auto next = content();
+    next.layout = detail::layout_for(next, wire::detail::types_of(*builds::port<Build>()));
+    put(next);
+    run(1s);
+    return next.layout;
+  }
 };
 
 } // namespace
@@ -173,6 +193,21 @@ TEST_CASE("nodes that found a cluster together record a layout only once all of 
     run.leave(bad);
     run.run_for(10s);
     CHECK(recorded() == wire::detail::types_of(*builds::port<builds::first>()).record_in(1));
+  }
+}
+
+TEST_CASE("a member that has missed a new record stops if it would misread the data") {
+  one_monitor node{protocol_newest};
+  CHECK_THROWS_WITH_AS(node.record<builds::swapped_fields>(), doctest::Contains("has moved"),
+                       invariant_broken);
+}
+
+TEST_CASE("a record gains a command only from the protocol on that counts commands") {
+  using detail::command_counts_since;
+  for (const auto protocol : {command_counts_since - 1, command_counts_since}) {
+    one_monitor node{protocol};
+    const auto recorded = node.record<without_sell>();
+    CHECK((node.content().layout == recorded) == (protocol < command_counts_since));
   }
 }
 

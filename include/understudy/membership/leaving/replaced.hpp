@@ -69,10 +69,9 @@ inline constexpr interval restart_time = std::chrono::seconds{10};
 /// running nodes that share a name.
 class predecessor_wait {
 public:
-  /// The committed configuration must list this node. `silent` lists the silent voters.
+  /// Call it until `is_over`, while the committed configuration lists this node. `silent` lists the
+  /// silent voters.
   void pump(const monitor_options& o, monitor_context s, std::vector<member_id> silent = {}) {
-    if (is_over_)
-      return;
     const auto& in = *s.view.committed.content;
     silent_ = std::move(silent);
     const auto* old = voting_predecessor(in, s.self, silent_);
