@@ -5,6 +5,11 @@
 # that code, and other files only call it. The presets gcc and release compile each file completely,
 # as users do.
 
+# CMake marks precompiled headers as those of the system, for which clang maps no counter to a line.
+if(CMAKE_CXX_FLAGS MATCHES -fcoverage-mapping)
+  set(CMAKE_PCH_PROLOGUE "")
+endif()
+
 # understudy_share_code(<library> <header>...) precompiles the headers. The first source file of the
 # library receives their code. That file may be optimized, although the headers' users are not.
 function(understudy_share_code library)
