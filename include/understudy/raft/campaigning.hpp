@@ -47,8 +47,6 @@ public:
         out.send(m.id, question);
   }
 
-  [[nodiscard]] enum round round() const { return round_; }
-
   /// Counts a reply to this round's request. Replies to other rounds are outdated (E15).
   void on(member_id from, const vote_reply& m, core_state& state, instant now) {
     silent_.erase(from);
