@@ -40,4 +40,14 @@ TEST_CASE_FIXTURE(fixture, "a command beyond the window does not let its success
   CHECK_FALSE(admits(4, 3));
 }
 
+TEST_CASE_FIXTURE(fixture, "after many other sessions, a sender repeats its oldest open command") {
+  rules.sessions_max = 2;
+  CHECK(admits(1, 1));
+  for (std::uint64_t other = 10; other < 20; ++other)
+    CHECK(admits(1, 1, {other}));
+  CHECK_FALSE(admits(2, 1));
+  CHECK(admits(1, 1));
+  CHECK(admits(2, 1));
+}
+
 } // namespace command_order_test

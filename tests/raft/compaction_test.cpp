@@ -239,6 +239,35 @@ TEST_CASE("a node warns before its snapshots in memory reach the limit of their 
   CHECK(tight.events[0].what == node_event::kind::snapshot_warning);
 }
 
+TEST_CASE("a large snapshot in a file causes a warning only if a member would keep it in memory") {
+  auto options = often();
+  options.volatile_log = false;
+  options.snapshot_bytes_max = 9;
+  auto roster = made_of({1, 2}, {1});
+  for (auto& one : roster.members) {
+    one.durable = true;
+    one.protocol_version = pull_streams_since;
+  }
+  std::size_t warnings = 0;
+  SUBCASE("all members stream") {
+    roster.members[0].protocol_version = pull_streams_since + 1;
+  }
+  SUBCASE("a member has no disk") {
+    roster.members[1].durable = false;
+    warnings = 1;
+  }
+  SUBCASE("a member has a release that cannot stream") {
+    roster.members[1].protocol_version = pull_streams_since - 1;
+    warnings = 1;
+  }
+  bench b{options};
+  b.state.append(entry_of(101, 1, roster));
+  b.store_all();
+  b.taken(UINT64_MAX, std::make_shared<support::text_file_image>("state", 2));
+  REQUIRE(b.state.covered() == log_index{100});
+  CHECK(b.events.size() == warnings);
+}
+
 TEST_CASE("a snapshot that the store left out is staged again for a new request") {
   core_options o = often();
   o.volatile_log = false;
@@ -439,6 +468,38 @@ TEST_CASE("a snapshot that the replica puts off is no failure, and waits for its
   b.store_all();
   b.grow_to(260);
   CHECK(request() == true);
+}
+
+TEST_CASE("a reply of the replica counts only while a request is open") {
+  bench b{often()};
+  SUBCASE("before the request") {}
+  SUBCASE("after the first reply") {
+    b.stages_at_once = false;
+    b.taken();
+  }
+  outbox out;
+  snapshot_taken stray{{{50}, {1}}};
+  b.rule.on(stray, b.state, b.now, out);
+  b.rule.on(not_written{"no ink"}, b.state, b.now, out);
+  CHECK(out.notices.empty());
+  CHECK(b.state.counts.snapshot_failures == 0);
+  if (b.stages_at_once)
+    b.taken();
+  else
+    b.staged();
+  CHECK(b.state.covered() == log_index{100});
+}
+
+TEST_CASE("a borrowed snapshot replaces the log only when its entries are applied") {
+  bench b{often(), 80};
+  const auto lent = std::make_shared<const snapshot>(snapshot{.at = {{90}, {1}}});
+  b.state.borrowed = lent;
+  CHECK(b.step() == 0);
+  CHECK_FALSE(b.rule.is_ready(b.state));
+  b.apply_through(90);
+  CHECK(b.step() == 0);
+  b.staged();
+  CHECK(b.state.image == lent);
 }
 
 } // namespace compaction_test

@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "raft/support/group.hpp"
 #include "raft/support/walk.hpp"
 #include "support/environment.hpp"
 
@@ -62,6 +63,23 @@ TEST_CASE("under network and disk faults, committed entries stay and all nodes c
   CHECK(all.installs > walks / 4);
   CHECK(all.joint > walks / 8);
   CHECK(all.returns > walks);
+}
+
+TEST_CASE("a node reports a pull source with another history, and keeps its log") {
+  group g{made_of({1, 2}, {1})};
+  g.forget_told();
+  g.tell(2, pulled_divergence{});
+  const auto events = g.told<node_event>(2);
+  REQUIRE(events.size() == 1);
+  CHECK(events[0].what == node_event::kind::protocol_violation);
+  CHECK(events[0].index == log_index{1});
+  CHECK(g[2].log().last() == log_position{{1}, {1}});
+}
+
+TEST_CASE("a failure of the storage stops the core with its reason") {
+  group g{made_of({1, 2}, {1})};
+  CHECK_THROWS_WITH_AS(g.tell(1, store_failed{"input/output error"}),
+                       doctest::Contains{"storage failed: input/output error"}, invariant_broken);
 }
 
 } // namespace core_test

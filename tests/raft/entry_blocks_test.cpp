@@ -104,6 +104,19 @@ TEST_CASE("a copy of entry blocks grows apart from its source") {
   CHECK(has(copy.run(block + 3, 5), block + 3, 5, 3));
 }
 
+TEST_CASE("an assignment replaces all entries with a copy that grows apart from its source") {
+  entry_blocks source;
+  entry_blocks copy;
+  append(source, 3, 1);
+  append(copy, block + 1, 9);
+  copy = source;
+  CHECK(has(copy.run(0, copy.size()), 0, 3, 1));
+  append(source, 2, 2);
+  append(copy, 5, 3);
+  CHECK(has(source.run(3, 2), 3, 2, 2));
+  CHECK(has(copy.run(3, 5), 3, 5, 3));
+}
+
 TEST_CASE("another thread can read a run while its blocks change") {
   entry_blocks blocks;
   for (std::uint64_t term = 1; term <= 20; ++term) {

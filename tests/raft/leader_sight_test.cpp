@@ -111,4 +111,13 @@ TEST_CASE("a second-hand report does not make an earlier contact older") {
   CHECK_FALSE(l.passed_on(start + 3ms).id);
 }
 
+TEST_CASE("a report of another leader in the same term does not replace direct contact") {
+  listener l;
+  auto& follower = l.part.follow({5}, a, l.state, start, l.out);
+  follower.follow(a, start);
+  l.told(b, start + 1ms);
+  CHECK(follower.leader() == a);
+  CHECK(l.leader(start + 1ms) == a);
+}
+
 } // namespace leader_sight_test

@@ -65,4 +65,15 @@ TEST_CASE("the reads in progress are limited, and their results are freed after 
   CHECK_FALSE(state.reads.chunk(image, 0, 1));
 }
 
+TEST_CASE("the result of an unknown read does not complete another read") {
+  core_state state{{1}, {}, 1};
+  const auto image = in_pieces_of(8);
+  CHECK_FALSE(state.reads.chunk(image, 0, 5));
+  stored_read stray{.id = {99}};
+  state.reads.on(stray);
+  CHECK_FALSE(state.reads.chunk(image, 0, 5));
+  finish_reads(state);
+  CHECK(state.reads.chunk(image, 0, 5)->data.text() == "01234");
+}
+
 } // namespace read_cache_test

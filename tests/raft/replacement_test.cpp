@@ -96,6 +96,21 @@ TEST_CASE_FIXTURE(lost_voter, "a replacement waits for its successor") {
   CHECK(roster().voters == voters);
 }
 
+TEST_CASE_FIXTURE(lost_voter, "a replacement waits while too few of the old voters reply") {
+  g.catch_up(1, {4});
+  g.tell(1, request);
+  g.pass_time(10ms);
+  REQUIRE(g[1].committed().index == g[1].newest().index);
+  g.part({2});
+  g.pass_time(170ms); // the leader steps down only after 300 ms
+  g.tell(1, track_members{ids({4}), ids({4})});
+  CHECK(roster().voters == ids({1, 2, 3}));
+  g.heal();
+  g.part({3});
+  g.pass_time(400ms);
+  CHECK(roster().voters == ids({1, 2, 4}));
+}
+
 TEST_CASE_FIXTURE(lost_voter, "a replacement ends with the rollback of its joint change") {
   g.catch_up(1, {4});
   g.tell(1, request);

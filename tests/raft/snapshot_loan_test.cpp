@@ -134,4 +134,17 @@ TEST_CASE("a leader that cannot write a snapshot refuses a new version of the st
   CHECK(g.told<change_taken>(1).back().index);
 }
 
+TEST_CASE("a node asks for a snapshot only once it has a configuration") {
+  core_state state{{1}, {}, 1};
+  const pull_intake intake{state.options};
+  detail::snapshot_loan loan;
+  outbox out;
+  loan.retry(state, intake, out);
+  CHECK(out.letters.empty());
+  state.append(entry_of(1, 1, made_of({1, 2}, {1, 2})));
+  loan.retry(state, intake, out);
+  REQUIRE(out.letters.size() == 1);
+  CHECK(out.letters[0].to == member_id{2});
+}
+
 } // namespace snapshot_loan_test

@@ -98,4 +98,13 @@ TEST_CASE("a follower still sends its own sample after it has compared that of a
   CHECK_FALSE(follower.digests.sample().empty());
 }
 
+TEST_CASE("a replica forgets its oldest sums") {
+  constexpr auto step = applied_digests::sparse_step;
+  member_log leader;
+  leader.apply_through((applied_digests::sparse_max + 1) * step);
+  const auto known = leader.digests.matching({{{step}, 0}, {{2 * step}, 0}});
+  REQUIRE(known.size() == 2); // the first is the sum at the start
+  CHECK(known[1].index == log_index{2 * step});
+}
+
 } // namespace applied_digests_test

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/carried_failure.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/machine.hpp>
@@ -55,6 +56,11 @@ struct inventory {
     }
     if (c.how == 5 && query(in_stock{"apple"}) < 5)
       refuse("too few apples");
+    if (c.how == 6) {
+      detail::carried_failure failed{"restock", "no shelf"};
+      failed.submitter = "orders";
+      throw detail::carried_failure{failed};
+    }
     return query(c);
   }
   int query(const in_stock& q) const {
@@ -112,6 +118,24 @@ configuration_ptr roster_of(const std::vector<std::uint64_t>& entered, settings 
     result.members.push_back({.id = {100 + index}, .entered = {index}});
   return std::make_shared<const configuration>(std::move(result));
 }
+
+configuration_ptr roster_in_version(std::uint32_t version) {
+  auto result = *roster_of({1});
+  result.machine_version = result.members[0].machine_version = version;
+  return std::make_shared<const configuration>(std::move(result));
+}
+
+/// An image on a disk that fails each read.
+class unreadable_file final : public image_file {
+public:
+  explicit unreadable_file(errc code) : code_{code} {}
+
+  std::uint64_t size() const override { return 100; }
+  expected<bytes> read(std::uint64_t) const override { return fail(code_, "bad sector"); }
+
+private:
+  errc code_;
+};
 
 /// A log that grows; the first entry is the founding configuration.
 class log_book {
@@ -174,9 +198,9 @@ struct bench {
     collect(out);
   }
 
-  void settle() {
+  void settle(std::int64_t ms = 0) {
     outbox out;
-    component.settle({}, out);
+    component.settle(at_ms(ms), out);
     collect(out);
   }
 
@@ -472,6 +496,44 @@ TEST_CASE("changes made before a state machine throws are undone, and no query s
   CHECK(b.take<machine_failed>().empty());
 }
 
+TEST_CASE("a query that is in line when the state machine throws waits for the rebuild") {
+  log_book log;
+  log.restock("apple", 3);
+  log.add_command(inventory::misbehave{4});
+  bench b;
+  b.give(log.part(1, 2));
+  b.component.use_clock([] { return at_ms(20); }); // the first query uses up the slice
+  b.ask(1, stock_query("apple"), {});
+  b.ask(2, stock_query("apple"), {});
+  REQUIRE(b.take<replica_answer>().size() == 1);
+  b.give(log.part(3, 3));
+  b.settle(20);
+  b.settle(20);
+  CHECK(b.take<replica_answer>().empty());
+  CHECK(b.component.waiting() == 1);
+  b.give(rebuild_state{nullptr, log.part(1, 2).entries}, 20);
+  CHECK(stock_reply(b.take<replica_answer>().at(0)) == 3);
+}
+
+TEST_CASE("a request to rebuild leaves a sound state as it is") {
+  log_book log;
+  log.restock("apple", 3);
+  bench b;
+  b.give(log.all());
+  b.give(rebuild_state{nullptr, log.part(1, 1).entries});
+  CHECK(b.component.sound());
+  CHECK(b.machine().stock.at("apple") == 3);
+}
+
+TEST_CASE("the reason of a stop names a carried command that threw, and its submitter") {
+  log_book log;
+  log.add_command(inventory::misbehave{6});
+  bench b;
+  b.give(log.all());
+  CHECK(b.take<machine_failed>().at(0).why
+        == "before entry 2: apply(restock, submitted by orders) threw: no shelf");
+}
+
 TEST_CASE("a state that cannot be rebuilt answers no query") {
   log_book log;
   log.restock("apple", 3);
@@ -625,6 +687,66 @@ TEST_CASE("a machine that cannot continue with a version stops before it") {
   REQUIRE(failed.size() == 1);
   CHECK(failed[0].why == "before entry 2: use_version threw: conservative");
   CHECK(b.component.applied() == log_index{1});
+}
+
+TEST_CASE("a machine that cannot write a snapshot stops before a new version") {
+  log_book log;
+  log.add(roster_in_version(2));
+  bench b{{.refuses_to_be_written = true}};
+  b.give(log.all());
+  CHECK(b.take<machine_failed>().at(0).why
+        == "before entry 2: the snapshot for a new version threw: shy");
+  CHECK(b.machine().told.empty());
+}
+
+TEST_CASE("a machine that cannot continue with the version of a snapshot does not load it") {
+  log_book log;
+  log.restock("apple", 3);
+  bench source;
+  source.give(log.all());
+  auto image = *source.write_snapshot();
+  image.members = {{1}, roster_in_version(2)};
+  bench b{{.refuses_versions = true}};
+  b.give(restore_snapshot{std::make_shared<const snapshot>(image)});
+  CHECK(b.take<machine_failed>().at(0).why.ends_with("use_version threw: conservative"));
+  CHECK(b.machine().stock.empty());
+}
+
+TEST_CASE("a machine without member machines writes a snapshot for any roster") {
+  bench b;
+  b.give(log_book{}.all());
+  b.give(take_snapshot{{{1}, roster_of({1, 2})}});
+  CHECK(b.take<snapshot_taken>().size() == 1);
+
+  auto without_table = b.component.machine().kind();
+  without_table.commands = {};
+  CHECK(detail::check_members(without_table, *roster_of({1, 2})));
+}
+
+TEST_CASE("a snapshot file that cannot be read is a failure of the storage") {
+  for (const auto code : {errc::storage_failed, errc::storage_damaged}) {
+    CAPTURE(code);
+    bench b;
+    b.give(restore_snapshot{std::make_shared<const snapshot>(
+        snapshot{.at = {{5}, {1}}, .file = std::make_shared<unreadable_file>(code)})});
+    CHECK(b.take<store_failed>().at(0).why == "bad sector");
+    CHECK(b.component.stopped());
+  }
+}
+
+TEST_CASE("the sessions of a snapshot can be read without its state machine") {
+  log_book log;
+  log.restock("apple", 3);
+  log.add(roster_of({1, 3}, {.session_window = 7}));
+  bench b;
+  b.give(log.all());
+  auto image = *b.write_snapshot();
+  const auto sessions = replica::sessions_in(image);
+  CHECK(sessions.of_members().size() == 2);
+  CHECK(sessions.of_members().at({3}) == session_id{3});
+  CHECK(sessions.rules().session_window == 7);
+  image.image = image.image.part(0, 2);
+  CHECK(replica::sessions_in(image).open_count() == 0);
 }
 
 TEST_CASE("a snapshot brings the whole state, and leaves what is not replicated as it was given") {

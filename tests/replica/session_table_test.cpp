@@ -652,4 +652,25 @@ TEST_CASE("a session with its own expiry ends after that idle time, also after a
   CHECK_FALSE(table.due());
 }
 
+TEST_CASE("a table with an impossible expiry, or with a member without a session, is not read") {
+  using namespace std::chrono_literals;
+  using members = std::map<session_id, session_id>;
+  const auto read = [](const session_record& record, const members& owners = {}) {
+    wire::output_archive to;
+    settings{}.write(to, {.protocol = kept_sessions_since});
+    to(std::vector<session_id>{}, std::vector{session_id{3}}, record);
+    reply_window::serialize_indexes(to, record.replies);
+    to(record.expiry, owners);
+    return wire::decode<session_table>(to.take().view()).has_value();
+  };
+  constexpr auto of_node = session_record::kind::node;
+  CHECK(read({.expiry = keep_session::expiry_max}));
+  CHECK_FALSE(read({.expiry = keep_session::expiry_max + 1s}));
+  CHECK_FALSE(read({.expiry = -1s}));
+  const members owner{{session_id{1}, session_id{3}}};
+  CHECK(read({.what = of_node}, owner));
+  CHECK_FALSE(read({.what = of_node, .expiry = 1s}, owner));
+  CHECK_FALSE(read({}, owner));
+}
+
 } // namespace session_table_test

@@ -214,6 +214,21 @@ TEST_CASE_FIXTURE(fixture, "an exception from freeze fails the waits until a cop
   CHECK(reader.wait_for({3}, {}).error().code == errc::timed_out);
 }
 
+TEST_CASE_FIXTURE(fixture, "a reader cannot open while the replica is too busy for a first view") {
+  CHECK(data_reader<counted>::open(shelf, [] {}, {}).error()
+        == failure{errc::timed_out, "the state machine is busy, and has not made its first view"});
+}
+
+TEST_CASE_FIXTURE(fixture, "the shelf drops a copy if the last reader has left meanwhile") {
+  {
+    const auto reader = open().value();
+    REQUIRE(shelf->wants({2}));
+  }
+  shelf->publish(state->machine(), {{2}});
+  CHECK_FALSE(shelf->newest());
+  CHECK_FALSE(shelf->wants({3}));
+}
+
 TEST_CASE_FIXTURE(fixture, "a stop ends the waits, and leaves the last view") {
   const auto reader = open().value();
   auto waiting = std::async(std::launch::async, [&] { return reader.wait_for({2}, patience); });
