@@ -358,6 +358,16 @@ TEST_CASE("whichever call fails while a store writes and closes, the error is fi
   }
 }
 
+TEST_CASE("a start does not call a ballot damaged that the system refuses to read") {
+  const auto disk = disk_after_stop();
+  disk->erase(storage::ballot_names[0]);
+  disk->fail_call(1, errc::storage_failed, disk_call::read);
+  const auto refused = open_store(disk);
+  REQUIRE_FALSE(refused);
+  check_io_error(refused.error());
+  CHECK(open_store(disk).value().last().index == log_index{100});
+}
+
 TEST_CASE("a store stops if it cannot begin a segment for a truncation (D4)") {
   const auto disk = disk_after_stop();
   auto store = open_store(disk).value();

@@ -132,8 +132,13 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
     return detail::new_store(std::move(*files), newcomer);
   const auto copies = read_ballots(in);
   const auto newest = newest_of(copies);
-  if (!newest)
+  if (!newest) {
+    // A file that the system refuses to read, as for its permissions, is not damaged.
+    for (std::size_t i = 0; i < copies.size(); ++i)
+      if (files->ballots[i] && !copies[i] && copies[i].error().code == errc::storage_failed)
+        return tl::unexpected<failure>{copies[i].error()};
     return tl::unexpected<failure>{newest.error()};
+  }
   const auto& owner = newest->owner;
   load_meter meter{on_loading, on_loading ? detail::data_bytes_in(in, *files) : 0};
   auto base = detail::newest_snapshot(in, *files, owner, meter);
