@@ -54,11 +54,13 @@ TEST_CASE("a write that was open during a pause of the process does not keep a n
 
 TEST_CASE("a restarted node is a running member soon after a current roster shows it unmarked") {
   auto roster = membership_test::group(3, {1, 2, 3});
+  auto newest = roster;
   const auto limit = roster.rules.evict_after();
   const auto after = [&](instant fresh_at, interval passed) {
     auto node = of_node(rejoin_rule::if_away, true);
-    const core_view view{.fresh_at = fresh_at,
-                         .committed = {{9}, std::make_shared<const configuration>(roster)}};
+    core_view view{.fresh_at = fresh_at};
+    view.committed = {{9}, std::make_shared<const configuration>(roster)};
+    view.newest = {{10}, std::make_shared<const configuration>(newest)};
     node.update(view, instant{1h});
     node.update(view, instant{1h} + passed);
     return node;
@@ -67,8 +69,10 @@ TEST_CASE("a restarted node is a running member soon after a current roster show
   CHECK(after(instant{1h}, limit - 1ms).decide({}, true));
   CHECK_FALSE(after(instant{1h}, limit - 1ms).decide({.evicted_by_operator = true}, true));
   CHECK_FALSE(after(instant{1h}, limit).decide({}, true));
-  membership_test::at(roster, 2).status = standing::evicted;
-  CHECK(after(instant{1h}, limit).decide({}, true));
+  for (auto* marked : {&newest, &roster}) {
+    membership_test::at(*marked, 2).status = standing::evicted;
+    CHECK(after(instant{1h}, limit).decide({}, true));
+  }
 }
 
 } // namespace reentry_test

@@ -23,7 +23,7 @@ namespace understudy {
 /// membership/entering/reentry.hpp.
 enum class rejoin_rule : std::uint8_t {
   never,
-  if_away, ///< if it was stopped meanwhile, or never learned of its admission
+  if_away, ///< if it was stopped, has just returned, or never learned of its admission
   always,  ///< also as a running member, unless an operator has evicted it
 };
 

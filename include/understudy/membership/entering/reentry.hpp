@@ -72,16 +72,17 @@ public:
 private:
   [[nodiscard]] bool is_back(const core_view& view) const {
     const bool is_current = view.leads ? view.term_committed : view.fresh_at != instant{};
-    if (!is_current || !view.committed.content)
-      return false;
-    const auto* own = find(*view.committed.content, options_->self.id);
-    return own && own->status == standing::present;
+    const auto is_present = [&](const placed_configuration& in) {
+      const auto* own = in.content ? find(*in.content, options_->self.id) : nullptr;
+      return own && own->status == standing::present;
+    };
+    return is_current && is_present(view.committed) && is_present(view.newest);
   }
 
   std::shared_ptr<const monitor_options> options_;
   bool was_away_;
-  /// On slow disks, an eviction for the absence may commit seconds after the return. The leader
-  /// decides no further one within `evict_after_ms`.
+  /// A listener sees only committed entries. On slow disks, an eviction for its absence may commit
+  /// seconds after its return. A new silence would take `evict_after_ms`.
   bool has_just_returned_ = false;
   instant returning_until_ = {};
   bool is_pinned_ = options_->self.pinned;
