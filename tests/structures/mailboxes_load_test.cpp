@@ -1,158 +1,398 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/named/host/host.hpp>
+
 #include <doctest/doctest.h>
 
 #include "structures/support/host_bench.hpp"
+#include "support/environment.hpp"
 
-#include <atomic>
+#include <algorithm>
 #include <chrono>
-#include <map>
-#include <memory>
+#include <cstddef>
+#include <cstdint>
+#include <set>
 #include <string>
+#include <utility>
+#include <variant>
 #include <vector>
 
 namespace mailboxes_load_test {
 
 using namespace structure_support;
 using namespace std::chrono_literals;
+using structures::mailboxes;
+using structures::detail::attempt_outcome;
 
-namespace {
+struct loaded : host_bench {
+  loaded() { terms.kinds["other"] = {}; }
 
-struct hot_name : host_bench {
-  hot_name() { start_host(3); }
-
-  /// The body of a message is its number, or its key.
-  void send(bool wants_answer = true, const std::string& key = {},
-            const understudy::detail::http_caller& from = {}) {
-    const auto number = sent++;
-    sender.add(
-        {name, {bytes{key.empty() ? std::to_string(number) : key}}}, wants_answer, time() + 10s,
-        [this, number](const expected<bytes>& got) {
-          ++counts[results[number] = got ? errc::none : got.error().code];
-        },
-        key, nullptr, from);
+  void add_backlog(int count, const std::string& prefix = "k/") {
+    for (int i = 0; i < count; ++i)
+      apply(mail::letter{prefix + std::to_string(i)});
   }
 
-  /// Lets the handler take `cost` for each message.
-  void work(interval duration, interval cost = 20ms) {
+  void add_caller(const std::string& name) {
+    apply(mail::send{{7}, 0, 1h, {{{name}, {now.index.value}, true}}});
     run();
-    for (const auto end_time = time() + duration; time() < end_time; run()) {
-      run(cost);
-      if (runs(name)) {
-        bodies.emplace_back(actors.at(name)->open.value().body.text());
-        end(name);
-      }
+  }
+
+  [[nodiscard]] std::vector<std::string> running() const {
+    std::vector<std::string> names;
+    for (const auto& [name, one] : actors)
+      if (one->open)
+        names.push_back(name);
+    return names;
+  }
+
+  void drain() {
+    for (auto names = running(); !names.empty(); names = running()) {
+      for (const auto& one : names)
+        end(one);
+      run();
     }
   }
 
-  const std::string name = "k/hot";
-  int sent = 0;
-  std::map<int, errc> results;
-  std::map<errc, int> counts;
-  std::vector<std::string> bodies; ///< that the handler has got
-};
-
-} // namespace
-
-TEST_CASE_FIXTURE(hot_name,
-                  "a busy actor keeps its rate, and its other callers get a certain refusal") {
-  interval cost = 20ms;
-  SUBCASE("with a quick handler") {}
-  SUBCASE("with a slow handler") {
-    cost = 400ms;
+  /// Returns the names that would be suspect if all hosts died now.
+  [[nodiscard]] std::set<std::string> suspects() const {
+    stepped<mailboxes> later = *this;
+    later.pass(100h);
+    while (!later.tick().empty()) {
+    }
+    std::set<std::string> found;
+    mail::take next{later.apply(mail::join{{99}, 1h})};
+    for (bool has_more = true; has_more;) {
+      const auto got = later.machine.query(next);
+      for (const auto& one : got.first)
+        if (one.is_suspect)
+          found.insert(one.of.name);
+      next.seen = got.seen;
+      has_more = got.has_more;
+    }
+    return found;
   }
-  for (int second = 0; second < 20; ++second) {
-    for (int i = 0; i < 200; ++i)
-      send(true, i % 2 == 0 ? "" : "key " + std::to_string(sent));
-    work(1s, cost);
-  }
-  work(10s, cost);
-  CHECK(counts[errc::none] >= 20s / cost);
-  CHECK(counts[errc::none] == std::ssize(bodies));
-  CHECK(counts[errc::none] + counts[errc::overloaded] == sent);
-}
 
-TEST_CASE_FIXTURE(
-    hot_name, "requests that fit their deadline all succeed in their order, even after a stall") {
-  for (int i = 0; i < 200; ++i)
-    send();
-  run();
-  run(3s);
-  work(5s);
-  CHECK(counts[errc::none] == 200);
-  for (std::size_t i = 0; i < bodies.size(); ++i)
-    CHECK(bodies[i] == std::to_string(i));
-}
-
-TEST_CASE_FIXTURE(hot_name,
-                  "a message without a reply is accepted at once, and passes no request") {
-  for (int i = 0; i < 1'000; ++i)
-    send();
-  work(2s);
-  send(false);
-  run();
-  CHECK(results.at(1'000) == errc::none);
-  work(10s);
-  CHECK(bodies.back() == "1000");
-  CHECK(counts[errc::none] == std::ssize(bodies));
-  CHECK(counts[errc::none] + counts[errc::overloaded] == sent);
-}
-
-TEST_CASE_FIXTURE(hot_name, "two slow messages cost the waiting requests nothing") {
-  for (int i = 0; i < 60; ++i)
-    send();
-  work(2s, 1s);
-  work(2s);
-  CHECK(counts[errc::none] == 60);
-}
-
-TEST_CASE_FIXTURE(hot_name,
-                  "the window of a quick actor opens, although its answers come together") {
-  for (int i = 0; i < 1'000; ++i)
-    send();
-  int trips = 0;
-  for (run(); results.size() < 1'000; ++trips) {
-    holds_answers = true;
-    for (run(80ms); runs(name); run())
-      end(name);
-    holds_answers = false;
+  /// Lets the open queries reach their deadlines.
+  void time_out_queries(interval after) {
+    pass(after);
+    step();
+    for (const auto& one : std::exchange(calls, {}))
+      one.then(fail(errc::timed_out, "from the test"), time());
     run();
   }
-  CHECK(trips <= 5);
+
+  [[nodiscard]] std::ptrdiff_t warnings_with(const std::string& text) const {
+    return std::ranges::count_if(warnings,
+                                 [&](const auto& one) { return one.find(text) != one.npos; });
+  }
+
+  const mail::timed_result defers{{.how = mail::ending::crashed}, {}, {.is_deferral = true}};
+};
+
+// -- a busy host ----------------------------------------------------------------------------------
+
+TEST_CASE_FIXTURE(loaded, "a backlog leaves places for a caller and for another kind") {
+  terms.active_max = terms.queued_max = 100;
+  add_backlog(1'500);
+  SUBCASE("in version 1") {
+    start_host(1);
+  }
+  SUBCASE("in version 3") {
+    start_host(3);
+  }
+  CHECK(running().size() == 95);
+  add_caller("k/caller");
+  post("other/a");
+  CHECK(runs("k/caller"));
+  CHECK(runs("other/a"));
+  drain();
+  CHECK(usage().waiting == 0);
+  CHECK(handled.size() == 1'502);
 }
 
-TEST_CASE_FIXTURE(hot_name, "a process that leaves stores its waiting requests") {
-  for (int i = 0; i < 100; ++i)
-    send();
+TEST_CASE_FIXTURE(loaded, "callers and timers take turns for the places of a full host") {
+  terms.active_max = 1;
+  start_host();
+  for (int i = 0; i < 3; ++i)
+    add_caller("k/caller" + std::to_string(i));
+  add_backlog(3);
   run();
-  CHECK(usage().waiting == 16);
-  sender.flush();
+  drain();
+  CHECK(handled
+        == std::vector<std::string>{"k/caller0", "k/caller1", "k/0", "k/caller2", "k/1", "k/2"});
+}
+
+TEST_CASE_FIXTURE(loaded, "a host starts one slow handler for each thread, and one for a caller") {
+  returns_at_once = false;
+  add_backlog(50);
+  start_host();
+  CHECK(running().size() == terms.threads);
+  actors.at("k/0")->on_thread = 20ms;
+  report("k/0", handler_step::returned);
+  CHECK(running().size() == terms.threads + 1);
+  add_caller("k/caller");
+  CHECK(runs("k/caller"));
+}
+
+TEST_CASE_FIXTURE(loaded, "handle_limit begins with the handler") {
+  has_threads = false;
+  start_host();
+  post("k/a");
+  run(29s);
+  actors.at("k/a")->began = time();
+  run(29s);
+  CHECK(warnings.empty());
+  run(1s);
+  CHECK(warnings_with("it has exceeded handle_limit") == 1);
+}
+
+TEST_CASE_FIXTURE(loaded, "a host stays while any of its handlers makes progress") {
+  start_host();
+  post("k/a");
+  has_threads = false;
+  post("k/b");
+  run(20s);
+  end("k/a");
+  run(10s);
+  CHECK_FALSE(unfit);
+  CHECK(warnings.empty());
+}
+
+TEST_CASE_FIXTURE(loaded, "a full pool delays no other handler, and fails no attempt") {
+  pool_places = 1;
+  start_host();
+  for (const auto* name : {"k/a", "k/b"}) {
+    post(name);
+    report(name, handler_step::needs_thread);
+  }
+  run(30s); // the first handler keeps its thread
+  post("k/c");
+  CHECK(runs("k/c"));
+  end("k/c");
+  run(1s);
+  end("k/a");
+  run(1h - 1min);
+  CHECK_FALSE(unfit);
+  CHECK(warnings_with("k/b") == 0);
+  pool_places = 1;
   run();
-  CHECK(usage().waiting == 100);
+  CHECK(actors.at("k/b")->has_thread);
 }
 
-TEST_CASE_FIXTURE(hot_name, "the repetition of an accepted key gets its reply in a burst") {
-  send(true, "known");
-  work(100ms);
-  for (int i = 0; i < 1'000; ++i)
-    send();
-  send(true, "known");
-  send(true, "new");
-  work(11s);
-  CHECK(results.at(1'001) == errc::none);
-  CHECK(results.at(1'002) == errc::overloaded);
-  CHECK(std::ranges::count(bodies, "known") == 1);
-  CHECK(std::ranges::count(bodies, "new") == 0);
+TEST_CASE_FIXTURE(loaded, "a handler that holds a thread of CAF is logged once a minute") {
+  start_host();
+  for (const auto pause : {0s, 59s, 1s}) {
+    run(pause);
+    post("k/a");
+    actors.at("k/a")->on_thread = 1s;
+    drain();
+  }
+  CHECK(warnings_with("mark its handler with structures::blocking") == 2);
 }
 
-TEST_CASE_FIXTURE(hot_name, "an actor works for no waiting caller who has hung up") {
-  const auto has_left = std::make_shared<std::atomic<bool>>();
-  for (int i = 0; i < 1'000; ++i)
-    send(true, {}, {1, has_left});
-  work(1s);
-  *has_left = true;
-  work(3s);
-  CHECK(bodies.size() < 100);
-  CHECK(results.size() == 1'000);
+TEST_CASE_FIXTURE(loaded, "an erased message of a backlog does not run") {
+  terms.active_max = 1;
+  add_backlog(40);
+  start_host(3);
+  apply(mail::erase_names{"k", "39"});
+  drain();
+  CHECK(handled.size() == 39);
+}
+
+TEST_CASE_FIXTURE(loaded, "each attempt has a record with its times and its outcome") {
+  use_version(2);
+  pass(1s);
+  apply(mail::letter{"k/a"});
+  pass(2s);
+  start_host();
+  run(3s);
+  end("k/a", defers);
+  run(4s);
+  REQUIRE(records.size() == 1);
+  CHECK(records[0].outcome == attempt_outcome::deferred);
+  CHECK(records[0].waited == 2s);
+  CHECK(records[0].handled == 3s);
+  CHECK(records[0].committed == 4s);
+}
+
+// -- a sick host ----------------------------------------------------------------------------------
+
+TEST_CASE_FIXTURE(loaded, "a host gives up its names if its node applies nothing") {
+  terms.lease = 10s;
+  start_host();
+  apply(mail::renew{{1}, 1h});
+  run();
+  is_stalled = true;
+  time_out_queries(10s);
+  CHECK_FALSE(unfit);
+  SUBCASE("while its lease is renewed") {
+    time_out_queries(5s);
+    CHECK(unfit == unfitness::node_stalls);
+    CHECK(host->has_ended());
+  }
+  SUBCASE("but not after an outage of the cluster") {
+    ++own_lease.lapses;
+    time_out_queries(5s);
+    CHECK_FALSE(unfit);
+  }
+  SUBCASE("but not if the node is only slow") {
+    is_stalled = false;
+    apply(mail::renew{{1}, 1h});
+    run();
+    time_out_queries(10s);
+    CHECK_FALSE(unfit);
+  }
+}
+
+TEST_CASE_FIXTURE(loaded, "during a lapse no handler begins, and only always_on actors end") {
+  terms.always_on = {"k/on"};
+  start_host();
+  post("k/a");
+  post("k/b");
+  end("k/b");
+  own_lease.left = {};
+  post("k/b");
+  run(5s);
+  CHECK(running() == std::vector<std::string>{"k/a"});
+  CHECK_FALSE(actors.contains("k/on"));
+  const auto before = actors.at("k/b")->start.number;
+  own_lease = {1h, 1};
+  run(1s);
+  CHECK(running() == std::vector<std::string>{"k/a", "k/b"});
+  CHECK(actors.at("k/b")->start.number == before);
+  CHECK(actors.contains("k/on"));
+  ++own_lease.lapses; // the host has slept through it
+  run();
+  CHECK_FALSE(actors.contains("k/on"));
+}
+
+// -- suspects -------------------------------------------------------------------------------------
+
+TEST_CASE_FIXTURE(loaded, "a death makes few messages of a backlog suspect") {
+  terms.active_max = 10;
+  SUBCASE("which the host has begun") {
+    add_backlog(2'000);
+    start_host(3);
+  }
+  SUBCASE("which has arrived since") {
+    start_host(3);
+    add_backlog(2'000);
+  }
+  CHECK(suspects().contains("k/9"));
+  CHECK(suspects().size() <= 32);
+}
+
+TEST_CASE_FIXTURE(loaded, "a steady load needs no claims") {
+  start_host(3);
+  int claims = 0;
+  delays = [&](const command& what) {
+    claims += std::holds_alternative<mail::claim>(decode_command<mailboxes>(what.body).value());
+    return false;
+  };
+  for (int round = 0; round < 3; ++round) {
+    CHECK((std::exchange(claims, 0) > 0) == (round == 1));
+    add_backlog(100);
+    run(1s);
+    drain();
+  }
+  CHECK(claims == 0);
+}
+
+TEST_CASE("each message that a host has begun would be suspect after its death") {
+  for (std::uint64_t seed = 1; seed <= test_support::walks(12); ++seed) {
+    CAPTURE(seed);
+    random_source random{seed};
+    const auto below = [&](std::uint64_t limit) { return random.next() % limit; };
+    loaded in;
+    in.terms.window_min = 1 + below(2);
+    in.terms.queued_max = 1 + below(6);
+    in.terms.active_max = 2 + below(12);
+    in.start_host(3);
+    bool holds_claims = false;
+    in.delays = [&](const command& what) {
+      return holds_claims
+             && std::holds_alternative<mail::claim>(decode_command<mailboxes>(what.body).value());
+    };
+    for (int i = 0; i < 150; ++i) {
+      const auto name = std::to_string(below(40));
+      const auto open = in.running();
+      if (const auto choice = below(20); choice < 7 && !open.empty())
+        in.end(open[below(open.size())], choice == 0 ? in.defers : mail::timed_result{});
+      else if (choice < 12)
+        in.apply(mail::letter{(choice == 7 ? "missing/" : "k/") + name});
+      else if (choice < 15)
+        in.add_caller("other/" + name);
+      else if (choice == 15)
+        in.add_backlog(6, "k/" + name);
+      else if (choice == 16)
+        holds_claims = !holds_claims;
+      else if (choice == 17)
+        in.pass(2s);
+      else if (choice == 18)
+        below(2) == 0 ? in.apply(mail::join{{2}, 1h}) : in.apply(mail::leave{{2}});
+      in.run();
+      const auto suspects = in.suspects();
+      for (const auto& one : in.running())
+        REQUIRE(suspects.contains(one));
+    }
+  }
+}
+
+TEST_CASE_FIXTURE(loaded, "a message that has passed its trial needs no further trial") {
+  std::uint32_t format = 2;
+  SUBCASE("in version 2") {}
+  SUBCASE("in version 3") {
+    format = 3;
+  }
+  use_version(format);
+  apply(mail::join{{2}, 1s});
+  add_backlog(1);
+  run(1s);
+  start_host(format);
+  end("k/0", defers);
+  run();
+  run(1s);
+  REQUIRE(runs("k/0"));
+  CHECK(suspects().contains("k/0")); // and not set aside
+}
+
+TEST_CASE_FIXTURE(loaded, "the next host logs a message that has ended two hosts") {
+  use_version(2);
+  add_backlog(1);
+  apply(mail::begin{machine.query(mail::take{apply(mail::join{{2}, 1s})}).first.at(0).of});
+  run(1s);
+  start_host();
+  CHECK(warnings_with("to k/0 is set aside, because two hosts have died with it") == 1);
+}
+
+// -- submitted commands ---------------------------------------------------------------------------
+
+TEST_CASE_FIXTURE(loaded, "a refused command fails only its own attempt") {
+  add_backlog(2);
+  start_host(3);
+  SUBCASE("in apply") {}
+  SUBCASE("at the gate") {
+    gate = [](const command& what) {
+      return !std::holds_alternative<mail::finish_submitting>(
+          decode_command<mailboxes>(what.body).value());
+    };
+  }
+  end("k/0", {{}, {}, {}, bytes{"command"}});
+  end("k/1");
+  for (int i = 0; i < 3; ++i)
+    run(10ms);
+  CHECK(usage().waiting == 1);
+  CHECK(warnings_with("k/0 has failed: its command was refused") == 1);
+  CHECK_FALSE(actors.contains("k/0"));
+  CHECK_FALSE(host->has_ended());
+}
+
+TEST_CASE_FIXTURE(loaded, "a command sets its message aside before version 3") {
+  add_backlog(1);
+  start_host(2);
+  end("k/0", {{}, {}, {}, bytes{"command"}});
+  run();
+  CHECK(machine.query(mail::list_aside{}).items.at(0).reason
+        == "submit needs version 3 of mailboxes");
 }
 
 } // namespace mailboxes_load_test
