@@ -64,9 +64,10 @@ class Node:
         until(lambda: self.call('GET', '/readyz').ok)
 
     def logged_ports(self):
+        runs = self.process.poll() is None  # first, so that the text has a node's last words
         self.log.seek(0)
         text = self.log.read()
-        assert self.process.poll() is None, text
+        assert runs, text
         return re.search(r'event=serving.* http=\S+:(\d+) (?:admin=(\S+))?.*\n', text)
 
     def connect(self):
