@@ -36,14 +36,20 @@ void work_for(std::chrono::nanoseconds time) {
   never.get_future().wait_for(time);
 }
 
+/// Callers leave this text out, because an unoptimized node parses less JSON than its disk stores.
+std::string long_text() {
+  std::string text(20'000, 'x');
+  return text;
+}
+
 struct books {
   struct book {
     using reply = int;
-    std::string text;
+    std::string text = long_text();
   };
   struct upload {
     using reply = int;
-    std::string text;
+    std::string text = long_text();
   };
   struct note {
     using reply = int;
