@@ -42,7 +42,7 @@ spec:
   serviceName: store
   replicas: 3
   # All nodes start at once. A majority of them must run before any of them is ready, so the
-  # default OrderedReady would wait for ever.
+  # default OrderedReady would wait forever.
   podManagementPolicy: Parallel
   # With Parallel, a rolling update stops a pod even while another pod is down. So update by evicting
   # the pods. The null removes the default of an existing StatefulSet, which OnDelete does not allow.

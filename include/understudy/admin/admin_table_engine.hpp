@@ -257,21 +257,21 @@ inline const admin_request rows[]{
      .parameters = {{parameter_kind::flag, "force", "--force",
                      "leave even if the other members lose their majority"}},
      .takes_timeout = false,
-     .help = "drains this node, removes it from the cluster for good and stops it; replies when it "
-             "has left. Refuses if the others need its vote, unless `force=true`",
+     .help = "drains this node, removes it from the cluster permanently and stops it; replies when "
+             "it has left. Refuses if the others need its vote, unless `force=true`",
      .serve = leave, .gives = "Departure",
-     .command = {.help = "make a node leave the cluster for good and stop",
+     .command = {.help = "make a node leave the cluster permanently and stop",
                  .at_one_node = true,
                  .view = reply_view::leave}},
 
     {.method = "POST", .name = "evict",
      .parameters = {member},
-     .help = "evicts a member for good",
+     .help = "evicts a member permanently",
      .serve = [](const admin_call& call) {
        execute(call, understudy::mark_member{call["member"].member,
                                              understudy::standing::evicted});
      },
-     .command = {.help = "evict a member for good",
+     .command = {.help = "evict a member permanently",
                  .sentence = "{member} is evicted (entry {index})"}},
 
     {.method = "POST", .name = "pin",
@@ -314,7 +314,7 @@ inline const admin_request rows[]{
     {.method = "POST", .name = "use-version",
      .parameters = {{parameter_kind::number, "version", "VERSION",
                      "a version that every member supports"}},
-     .help = "makes the cluster use a newer state machine version for good; fails if a member "
+     .help = "makes the cluster use a newer state machine version permanently; fails if a member "
              "does not support it",
      .serve = [](const admin_call& call) {
        execute(call, understudy::use_machine_version{call["version"].number});
@@ -326,8 +326,8 @@ inline const admin_request rows[]{
     {.method = "POST", .name = "use-protocol",
      .parameters = {{parameter_kind::number, "version", "VERSION",
                      "a protocol version that every member supports"}},
-     .help = "makes the cluster use a newer protocol version for good; fails if a member does not "
-             "support it",
+     .help = "makes the cluster use a newer protocol version permanently; fails if a member does "
+             "not support it",
      .serve = [](const admin_call& call) {
        execute(call, understudy::use_protocol_version{call["version"].number});
      },

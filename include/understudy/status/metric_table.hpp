@@ -155,7 +155,7 @@ struct table {
        unready},
       {"understudy_relayed", gauge, "", "1 if the node reaches the leader only through a voter",
        [](status s) -> samples { return static_cast<bool>(s.relay); }},
-      {"understudy_broken", gauge, "", "1 if the node or its state machine has stopped for good",
+      {"understudy_broken", gauge, "", "1 if the node or its state machine has stopped permanently",
        [](status s) -> samples { return s.trouble.code != errc::none; }},
       {"understudy_divergence{peer,id,first,last}", gauge, "",
        "1 for each member that has applied the entries from first to last differently",

@@ -182,7 +182,7 @@ function drawAdmin() {
   if (!m) return;
   $('transfer').hidden = m.role !== 'follower';
   offer('transfer', `Make ${m.name} the leader?`, 'transfer?member=' + m.id);
-  offer('evict', `Evict ${m.name} for good?`, 'evict?member=' + m.id);
+  offer('evict', `Evict ${m.name} permanently?`, 'evict?member=' + m.id);
   if (m.pinned) offer('pin', `Let ${m.name} take a seat?`, 'unpin?member=' + m.id, 'Unpin it');
   else offer('pin', `Keep ${m.name} a listener?`, 'pin?member=' + m.id, 'Pin it as a listener');
 }

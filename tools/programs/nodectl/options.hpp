@@ -421,7 +421,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
       "Only a --config file may have found, expect and seed. Stop the old cluster first.");
   auto* recover = app.add_subcommand(
       "recover", "find the newest copy of the data and the possible losses, when a\n"
-                 "majority of the voters is lost for good; changes nothing");
+                 "majority of the voters is permanently lost; changes nothing");
   auto* rescue = app.add_subcommand(
       "rescue", "write a backup from the data of nodes whose state machine has stopped");
   rescue->add_option("--before", o.before, "the entry at which the state machine has stopped")

@@ -245,7 +245,7 @@ inline const std::vector<http_api::route> http_api::routes{
     {"GET", "/metrics", false, "", state_handlers::metrics, "", "returns metrics for Prometheus",
      {.gives = "text"}},
     {"GET", "/livez", false, "", state_handlers::live, "",
-     "returns 200 unless the node or its table has stopped for good; then restart the process",
+     "returns 200 unless the node or its table has stopped permanently; then restart the process",
      {.gives = "Liveness"}},
     {"GET", "/readyz", false, "", state_handlers::readiness, "",
      "returns 200 if the node is a member, has caught up, reaches a leader and is not stopping",
