@@ -25,7 +25,7 @@ concept has_lister_with
     = requires(Archive& to, T& value, Version... v) { value.serialize(to, v...); }
       || requires(Archive& to, T& value, Version... v) { value.save(to, v...); }
       || requires(Archive& to, T& value, Version... v) { serialize(to, value, v...); }
-      || requires(Archive& to, T& value, Version... v) { save(to, value, v...); };
+      || requires(Archive& to, const T& value, Version... v) { save(to, value, v...); };
 
 template <class Archive, class T>
 concept has_lister = has_lister_with<Archive, T> || has_lister_with<Archive, T, unsigned>;

@@ -388,8 +388,8 @@ private:
                        && requires { serialize(*this, value, version...); })
       serialize(*this, value, version...);
     else if constexpr (may_call<T, sort::non_member_load_save>
-                       && requires { save(*this, value, version...); })
-      save(*this, value, version...);
+                       && requires { save(*this, std::as_const(value), version...); })
+      save(*this, std::as_const(value), version...);
     else if constexpr (sizeof...(Version) == 0 && has_lister_with<describing_archive, T, unsigned>)
       add_fields_of(value, current().class_version.emplace(+cereal::detail::Version<T>::version));
     else if constexpr (!std::is_empty_v<T>)

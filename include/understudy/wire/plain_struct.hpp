@@ -13,6 +13,7 @@
 /// \endcode
 
 #include <understudy/wire/added_in.hpp>
+#include <understudy/wire/caf_overloads.hpp>
 #include <understudy/wire/spelling.hpp>
 
 #include <cereal/cereal.hpp>
