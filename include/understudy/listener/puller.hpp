@@ -27,6 +27,7 @@
 #include <understudy/listener/counters.hpp>
 #include <understudy/listener/pull_stream.hpp>
 #include <understudy/listener/source_choice.hpp>
+#include <understudy/roster/majority.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/succession.hpp>
 
@@ -258,7 +259,7 @@ private:
     std::erase_if(leaderless_at_,
                   [&](const auto& one) { return now - one.second > 2 * options_.backoff_max; });
     const auto runs = [&](member_id id) { return id == self_ || leaderless_at_.contains(id); };
-    sees_election_ = !leaderless_at_.empty() && members_ && detail::are_majority(*members_, runs);
+    sees_election_ = !leaderless_at_.empty() && members_ && quorum_of(*members_, runs);
   }
 
   void note_leader(member_id leader, instant heard = {}) {

@@ -10,6 +10,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/roster/majority.hpp>
 
 #include <algorithm>
 #include <array>
@@ -17,23 +18,6 @@
 #include <vector>
 
 namespace understudy {
-
-/// Returns the smallest number that is more than half of `n`.
-[[nodiscard]] constexpr std::size_t majority(std::size_t n) {
-  return n / 2 + 1;
-}
-
-/// Returns true if a majority of `half` satisfies `yes`. An empty set has no majority.
-template <class Predicate>
-[[nodiscard]] bool majority_of(const std::vector<member_id>& half, Predicate yes) {
-  const auto count = static_cast<std::size_t>(std::ranges::count_if(half, yes));
-  return count >= majority(half.size());
-}
-
-/// Returns true if a majority of each half of the configuration satisfies `yes`.
-template <class Predicate> [[nodiscard]] bool quorum_of(const configuration& in, Predicate yes) {
-  return majority_of(in.voters, yes) && (!in.joint() || majority_of(in.outgoing, yes));
-}
 
 /// Returns true if so many voters satisfy `no` that some half cannot reach a majority.
 template <class Predicate> [[nodiscard]] bool quorum_lost(const configuration& in, Predicate no) {

@@ -266,15 +266,6 @@ template <class PassedOver, class Ready>
 
 namespace detail {
 
-/// Returns true if the voters that satisfy `counts(id)` are a majority of each half.
-template <class Predicate>
-[[nodiscard]] bool are_majority(const configuration& in, Predicate counts) {
-  const auto decides = [&](const std::vector<member_id>& half) {
-    return 2 * std::ranges::count_if(half, counts) > std::ssize(half);
-  };
-  return decides(in.voters) && (!in.joint() || decides(in.outgoing));
-}
-
 /// Returns the peer with the longest log that can lead, or none. Preferred peers come first, and
 /// among equals those that have loaded their data and store quickly. The first peer wins a tie.
 template <class Predicate>

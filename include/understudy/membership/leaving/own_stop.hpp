@@ -14,6 +14,7 @@
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seats/silences.hpp>
+#include <understudy/roster/majority.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
@@ -57,7 +58,7 @@ public:
     const auto runs = [&](member_id id) { return may_run(id) && !silent.contains(id); };
     const auto needs_vote = [&](const configuration& in) {
       return has_vote(in, s.self) && !remainder_has_majority(in, runs)
-             && are_majority(in, [&](member_id id) { return id == s.self || may_run(id); });
+             && quorum_of(in, [&](member_id id) { return id == s.self || may_run(id); });
     };
     return wants_mark(s) && (needs_vote(s.roster()) || needs_vote(*s.view.committed.content))
            && remainder_suffices(s.roster(), may_run);

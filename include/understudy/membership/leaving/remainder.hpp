@@ -6,6 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/roster/majority.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 #include <understudy/roster/succession.hpp>
@@ -19,7 +20,7 @@ namespace understudy::detail {
 /// Returns true if the voters without a mark that satisfy `runs(id)` are a majority of each half.
 template <class Predicate>
 [[nodiscard]] bool remainder_has_majority(const configuration& in, Predicate runs) {
-  return are_majority(in, [&](member_id id) {
+  return quorum_of(in, [&](member_id id) {
     const auto& who = *find(in, id);
     return who.status == standing::present && !who.stopping && runs(id);
   });

@@ -19,6 +19,7 @@
 #include <understudy/membership/options.hpp>
 #include <understudy/membership/seats/silences.hpp>
 #include <understudy/membership/seats/stand_ins.hpp>
+#include <understudy/roster/majority.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
@@ -109,7 +110,7 @@ private:
   interval keep_time(const monitor_context& s) {
     const auto replies = [&](member_id id) { return id == s.self || is_in_contact(s.view, id); };
     auto passed = s.now - std::exchange(pumped_, s.now);
-    if (passed > options_->suspect_after || !are_majority(s.roster(), replies)) {
+    if (passed > options_->suspect_after || !quorum_of(s.roster(), replies)) {
       passed = {};
       commits_.clear();
       for (auto& [id, voter] : voters_)
