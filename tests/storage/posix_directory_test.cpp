@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/storage/durable_store.hpp>
+#include <understudy/storage/new_file.hpp>
 #include <understudy/storage/posix_directory.hpp>
 
 #include <doctest/doctest.h>
@@ -251,6 +252,26 @@ TEST_CASE("a call that the system refuses names the call and the file") {
   REQUIRE(in->list());
   std::filesystem::remove(where.path("aside-1"));
   check(in->sync(), "sync", "aside-1");
+}
+
+TEST_CASE("an error names a file by the name that it has at that time") {
+  const scratch where;
+  const auto in = hold(where);
+  const auto made
+      = storage::prepare_file(*in, "a", [](storage::file&) { return expected<void>{}; });
+  REQUIRE(made);
+  const auto check = [&](const std::string& name) {
+    const auto invalid = std::uint64_t{1} << 63;
+    const auto ending = where.path(name) + ": Invalid argument";
+    std::array<std::byte, 1> one{};
+    CHECK((*made)->read(invalid, one).error().detail == "read from " + ending);
+    CHECK((*made)->write(invalid, one).error().detail == "write to " + ending);
+    CHECK((*made)->allocate(invalid).error().detail == "allocate space for " + ending);
+    CHECK((*made)->truncate(invalid).error().detail == "truncate " + ending);
+  };
+  check("a.new");
+  REQUIRE(storage::name_file(*in, "a"));
+  check("a");
 }
 
 TEST_CASE("a removed directory counts as a full disk") {

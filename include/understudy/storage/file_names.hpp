@@ -17,7 +17,6 @@
 /// | `aside-N/` | the log of a previous incarnation (recovery/head_start.hpp) |
 /// | `aside-N/refused` | members have refused that log as a copy (retired_files.hpp) |
 /// | `*.new` | an unfinished file, which the next start removes |
-///
 /// Numbers have 20 digits, so that the names sort by number.
 
 #include <understudy/core/entry.hpp>

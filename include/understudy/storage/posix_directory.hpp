@@ -7,6 +7,7 @@
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/tools/system_calls.hpp>
 #include <understudy/storage/directory.hpp>
+#include <understudy/storage/file_names.hpp>
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -98,7 +99,7 @@ public:
   expected<std::uint64_t> size() override {
     struct stat found{};
     if (::fstat(file_.get(), &found) != 0)
-      return detail::system_failure("read the size of", path_, errno);
+      return refused("read the size of", errno);
     return static_cast<std::uint64_t>(found.st_size);
   }
 
@@ -110,7 +111,7 @@ public:
                        static_cast<off_t>(offset + done));
       });
       if (got < 0)
-        return detail::system_failure("read from", path_, errno);
+        return refused("read from", errno);
       if (got == 0)
         break;
       done += static_cast<std::size_t>(got);
@@ -127,9 +128,9 @@ public:
         return ::pwrite(file_.get(), data.data(), data.size(), static_cast<off_t>(offset));
       });
       if (put < 0)
-        return detail::system_failure("write to", path_, errno);
+        return refused("write to", errno);
       if (put == 0) // the system reports neither progress nor an error
-        return detail::system_failure("write to", path_, EIO);
+        return refused("write to", EIO);
       offset += static_cast<std::uint64_t>(put);
       data = data.subspan(static_cast<std::size_t>(put));
     }
@@ -142,7 +143,7 @@ public:
     while (error == EINTR)
       error = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
     if (error != 0)
-      return detail::system_failure("allocate space for", path_, error);
+      return refused("allocate space for", error);
     if (is_new && detail::overwrites_in_place(file_))
       unwritten_to_ = size;
     return {};
@@ -152,7 +153,7 @@ public:
     unwritten_to_ = 0;
     if (detail::uninterrupted([&] { return ::ftruncate(file_.get(), static_cast<off_t>(size)); })
         != 0)
-      return detail::system_failure("truncate", path_, errno);
+      return refused("truncate", errno);
     return {};
   }
 
@@ -160,7 +161,7 @@ public:
     // `fdatasync` also writes the file size if reading the data requires it. It is never repeated,
     // because the system reports a lost write only once (D4).
     if (::fdatasync(file_.get()) != 0)
-      return detail::sync_failure(path_, errno);
+      return sync_refused(errno);
     return {};
   }
 
@@ -171,7 +172,7 @@ public:
                           SYNC_FILE_RANGE_WRITE)
             != 0
         && errno != ENOSYS) // some sandboxes do not support it
-      return detail::sync_failure(path_, errno);
+      return sync_refused(errno);
 #endif
     return {};
   }
@@ -185,6 +186,24 @@ private:
   static constexpr std::size_t small_write_max = 32 << 10;
   static constexpr off_t shrink_bytes = 8 << 20;
   static constexpr std::size_t zeroed_bytes = 256 << 10;
+
+  /// Returns the path for error texts. An unfinished file stays open when it gets its final name.
+  [[nodiscard]] std::string current_path() const {
+    if (!path_.ends_with(unfinished_suffix))
+      return path_;
+    std::error_code unknown;
+    const auto now
+        = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file_.get()), unknown);
+    return unknown ? path_ : std::filesystem::path{path_}.replace_filename(now.filename()).string();
+  }
+
+  [[nodiscard]] tl::unexpected<failure> refused(std::string_view call, int number) const {
+    return detail::system_failure(call, current_path(), number);
+  }
+
+  [[nodiscard]] tl::unexpected<failure> sync_refused(int number) const {
+    return detail::sync_failure(current_path(), number);
+  }
 
   /// The first write to an allocated block changes metadata, so its sync also waits for the journal
   /// of the file system. Writing zeros over the next blocks pays that once for many small writes.
