@@ -43,6 +43,8 @@ jobs:
           apt-get install --yes --no-install-recommends bzip2 ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the stages `released` and `packages` read the commits of releases
       - if: contains(fromJSON('["newest", "compilers", "deployers"]'), matrix.stage)
         uses: mamba-org/setup-micromamba@v2
         with:
