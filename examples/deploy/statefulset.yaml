@@ -74,7 +74,7 @@ spec:
             matchLabels: {app: store}
       containers:
         - name: node
-          image: understudy-node:0.9.0
+          image: understudy-node:0.10.0
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}

@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 310c74ba1e68d8d0a3e98f4913da943a801b50d2)
+  GIT_TAG 28caaaa9434d291a8f4e9d5520808789772d01bf)
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
