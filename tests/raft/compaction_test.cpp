@@ -470,6 +470,33 @@ TEST_CASE("a snapshot that the replica puts off is no failure, and waits for its
   CHECK(request() == true);
 }
 
+TEST_CASE("a snapshot that waits after a changed rule begins while it still fits on the disk") {
+  constexpr std::uint64_t reserve = (128 << 20) + 2 * 150 * 64;
+  bench b{often()};
+  outbox out;
+  const auto asks_with = [&](std::uint64_t free_bytes) {
+    b.state.durable.flush({}, out);
+    b.state.durable.confirmed({.write = b.state.durable.covering(), .free_bytes = free_bytes}, {},
+                              out);
+    return b.asks();
+  };
+  REQUIRE(b.asks());
+  b.rule.on(not_written{.waits_for = {110}}, b.state, b.now, out);
+  SUBCASE("although a replay may still end") {
+    for (std::uint64_t index = 101; index <= 110; ++index)
+      b.state.append(entry_of(index, 1));
+    CHECK_FALSE(asks_with(0));
+  }
+  SUBCASE("even if the state has grown with the log") {
+    b.grow_to(110);
+    REQUIRE(asks_with(reserve));
+    b.rule.on(not_written{.waits_for = {UINT64_MAX}}, b.state, b.now, out);
+    CHECK_FALSE(asks_with(reserve));
+    b.grow_to(160);
+    CHECK(asks_with(reserve));
+  }
+}
+
 TEST_CASE("a reply of the replica counts only while a request is open") {
   bench b{often()};
   SUBCASE("before the request") {}

@@ -24,6 +24,7 @@ struct orders {
   int writes = 0;
   int syncs = 0;
   int ballots = 0;
+  std::uint64_t free_bytes = 0;
 };
 
 class obedient_store {
@@ -81,6 +82,17 @@ public:
     orders_->full = orders_->lost;
     return orders_->lost ? fail(errc::storage_missing, "removed") : expected<void>{};
   }
+
+private:
+  std::shared_ptr<orders> orders_;
+};
+
+/// A store that knows the free space of its disk.
+class measuring_store : public obedient_store {
+public:
+  explicit measuring_store(std::shared_ptr<orders> o) : obedient_store{o}, orders_{std::move(o)} {}
+
+  [[nodiscard]] std::uint64_t free_bytes() const { return orders_->free_bytes; }
 
 private:
   std::shared_ptr<orders> orders_;
@@ -255,6 +267,20 @@ TEST_CASE("the writer checks the files of an idle store periodically, and report
   CHECK(event.what == node_event::kind::storage_full);
   CHECK(event.code == errc::storage_missing);
   CHECK(event.detail == "removed");
+}
+
+TEST_CASE("a confirmation has the free space, which the writer measures at intervals") {
+  bench_of<measuring_store> b;
+  const auto period = log_writer<measuring_store>::measure_after;
+  const auto reported = [&](std::uint64_t free_bytes, interval at) {
+    b.store->free_bytes = free_bytes;
+    b.write(b.out.notices.size() + 1);
+    b.writer.settle(instant{} + at, b.out);
+    return b.out.notices.back().get<store_written>().free_bytes;
+  };
+  CHECK(reported(900, {}) == 900);
+  CHECK(reported(800, period / 2) == 900);
+  CHECK(reported(700, period) == 700);
 }
 
 } // namespace log_writer_test

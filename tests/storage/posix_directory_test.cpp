@@ -61,6 +61,13 @@ std::vector<std::string> left_in(const synced_image& synced, const std::string& 
 
 } // namespace
 
+TEST_CASE("a directory reports the free space of its disk") {
+  const scratch where;
+  const auto free_bytes = hold(where)->free_bytes();
+  CHECK(free_bytes > 0);
+  CHECK(free_bytes <= std::filesystem::space(where.path()).capacity);
+}
+
 TEST_CASE("a directory that is not there is said to be missing, and is not made") {
   const scratch where;
   const auto opened = posix_directory::open(where.path("none"), access::hold);

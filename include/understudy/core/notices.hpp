@@ -41,6 +41,7 @@ struct store_written {
   generation write = {};
   generation ballots = {}; ///< if beyond `write`: the disk is full, but these ballots are durable
   log_index left_out = {}; ///< a snapshot up to here did not fit, so the log that it covers stays
+  std::uint64_t free_bytes = 0; ///< the space that is left on the disk; 0 if that is unknown
 };
 
 /// A write failed. The node stops immediately, because a retry's result cannot be trusted (D4).

@@ -8,7 +8,7 @@
 /// snapshots of other voters (snapshot_loan.hpp). If they have none either, the log becomes full.
 ///
 /// The replica puts a snapshot off while it could make a changed reply final. The snapshot then
-/// waits until an operator requests it, or the log or the disk is full.
+/// waits until an operator requests it, the log is full, or the space on the disk runs low.
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
@@ -174,9 +174,17 @@ private:
     state.is_cold = state.is_cold || state.turn == turn_step::writing;
   }
 
+  /// A wait for an entry that the log has already ends with the replay, so it needs no space.
   [[nodiscard]] bool can_wait(const core_state& state) const {
     return !orders_.wait() && state.why_no_snapshot.empty() && !state.durable.is_full()
-           && !is_at_limit(state);
+           && !is_at_limit(state) && (waits_for_ <= state.log.last().index || has_reserve(state));
+  }
+
+  /// Returns true if the disk has space for two snapshots, even if each new entry has enlarged the
+  /// state. The space of the second is for the entries that arrive while the first is written.
+  [[nodiscard]] bool has_reserve(const core_state& state) const {
+    const std::uint64_t next = grown(state) + (state.image ? state.image->size() : 0);
+    return state.durable.free_bytes() >= 2 * next + two_segments;
   }
 
   [[nodiscard]] bool is_at_limit(const core_state& state) const {
@@ -279,6 +287,8 @@ private:
          state, out);
   }
 
+  /// The log takes its space a whole segment at a time (storage/segmented_log.hpp).
+  static constexpr std::uint64_t two_segments = std::uint64_t{128} << 20;
   static constexpr interval pause_min = std::chrono::seconds{1};
   static constexpr interval pause_max = std::chrono::seconds{8};
   static constexpr interval turn_pause_max

@@ -152,6 +152,10 @@ public:
     return left_out_ != log_index{} && left_out_ == covers;
   }
 
+  /// Returns the free space that came with the last confirmation. Before the first confirmation the
+  /// log has not grown, so the space counts as unlimited.
+  [[nodiscard]] std::uint64_t free_bytes() const { return free_bytes_; }
+
   /// Returns the time for which the open write has waited. A wait for space does not count.
   [[nodiscard]] interval waited(instant now) const {
     return in_flight_.empty() || full_ ? interval{0} : now - waits_since_;
@@ -206,6 +210,7 @@ public:
     full_ = ballots_ > confirmed_;
     took_ = full_ ? interval{0} : took_;
     left_out_ = what.left_out;
+    free_bytes_ = what.free_bytes;
     for (const auto& w : in_flight_)
       if (w.write <= ballots_)
         durable_vote_ = w.vote;
@@ -261,6 +266,7 @@ private:
   generation snapshot_;  ///< the last write with a snapshot
   bool full_ = false;
   log_index left_out_;
+  std::uint64_t free_bytes_ = UINT64_MAX;
   instant waits_since_; ///< start of the wait for the next confirmation
   interval took_{0};    ///< length of the last such wait
   store_write pending_;

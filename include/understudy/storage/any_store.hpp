@@ -56,6 +56,8 @@ public:
   [[nodiscard]] expected<void> sync_ballot() { return held_->sync_ballot(); }
   /// Succeeds if the store has no `check_files`.
   [[nodiscard]] expected<void> check_files() { return held_->check_files(); }
+  /// Returns 0 if the store has no `free_bytes`.
+  [[nodiscard]] std::uint64_t free_bytes() const { return held_->free_bytes(); }
   /// Returns 0 if the store has no `left_out`.
   [[nodiscard]] log_index left_out() const { return held_->left_out(); }
   [[nodiscard]] expected<recovered_state> recover() { return held_->recover(); }
@@ -89,6 +91,7 @@ private:
     virtual expected<void> sync() = 0;
     virtual expected<void> sync_ballot() = 0;
     virtual expected<void> check_files() = 0;
+    virtual std::uint64_t free_bytes() const = 0;
     virtual log_index left_out() const = 0;
     virtual expected<recovered_state> recover() = 0;
     virtual node_identity identity() = 0;
@@ -122,6 +125,12 @@ private:
         return store.check_files();
       else
         return {};
+    }
+    std::uint64_t free_bytes() const override {
+      if constexpr (detail::space_reporter<S>)
+        return store.free_bytes();
+      else
+        return 0;
     }
     log_index left_out() const override {
       if constexpr (snapshot_leaver<S>)

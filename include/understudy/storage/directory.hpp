@@ -88,6 +88,9 @@ public:
   /// Returns true if it is certain that the next process at `path` would miss this file.
   [[nodiscard]] virtual bool has_lost(std::string_view /*name*/) const { return false; }
 
+  /// Returns the space that is left for new data, or 0 if that is unknown.
+  [[nodiscard]] virtual std::uint64_t free_bytes() const { return 0; }
+
   /// Opens an existing file.
   [[nodiscard]] virtual expected<std::unique_ptr<file>> open(std::string_view name) = 0;
 

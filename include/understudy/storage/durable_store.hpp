@@ -21,6 +21,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <new>
@@ -142,6 +143,9 @@ public:
 
   /// Returns the index of the last snapshot if there was no space for it. Its log is kept instead.
   [[nodiscard]] log_index left_out() const { return left_out_; }
+
+  /// Returns the space that is left on the disk, or 0 if that is unknown.
+  [[nodiscard]] std::uint64_t free_bytes() const { return in_ ? in_->free_bytes() : 0; }
 
   /// Moves the recovered state out, so only the first call returns it.
   [[nodiscard]] expected<recovered_state> recover() { return std::exchange(recovered_, {}); }

@@ -11,6 +11,7 @@
 #include <understudy/core/log/stored_run.hpp>
 
 #include <concepts>
+#include <cstdint>
 #include <functional>
 #include <vector>
 
@@ -59,6 +60,12 @@ namespace detail {
 template <class S>
 concept file_checker = requires(S store) {
   { store.check_files() } -> std::same_as<expected<void>>;
+};
+
+/// A log store whose `free_bytes` returns the space that is left on its disk.
+template <class S>
+concept space_reporter = requires(const S store) {
+  { store.free_bytes() } -> std::same_as<std::uint64_t>;
 };
 
 } // namespace detail

@@ -8,6 +8,7 @@
 #include <understudy/storage/log_store.hpp>
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <utility>
 
@@ -31,6 +32,8 @@ public:
   static constexpr interval retry_after = std::chrono::milliseconds{200};
   /// Time between two looks at the files of the store.
   static constexpr interval check_after = std::chrono::seconds{1};
+  /// Minimum time between two measurements of the free space.
+  static constexpr interval measure_after = std::chrono::milliseconds{50};
 
   explicit log_writer(Store store) : store_{std::move(store)} {}
 
@@ -70,6 +73,8 @@ public:
     unsynced_ = false;
     written_ = ballots_ = newest_;
     say_full(false, {}, out);
+    if constexpr (detail::space_reporter<Store>)
+      measure_space(now);
     confirm(out);
   }
 
@@ -106,6 +111,13 @@ private:
     }
   }
 
+  void measure_space(instant now) {
+    if (now < measure_at_)
+      return;
+    measure_at_ = now + measure_after;
+    free_bytes_ = store_.free_bytes();
+  }
+
   /// Syncs and confirms only the ballot, so that elections continue while the disk is full.
   void keep_ballots(outbox& out) {
     if constexpr (ballot_keeper<Store>) {
@@ -122,7 +134,7 @@ private:
   }
 
   void confirm(outbox& out) const {
-    store_written done{.write = written_, .ballots = ballots_};
+    store_written done{.write = written_, .ballots = ballots_, .free_bytes = free_bytes_};
     if constexpr (snapshot_leaver<Store>)
       done.left_out = store_.left_out();
     out.tell(done);
@@ -150,6 +162,8 @@ private:
   generation ballots_; ///< the last write whose ballot is durable
   instant try_at_ = {};
   instant check_at_ = {};
+  instant measure_at_ = {};
+  std::uint64_t free_bytes_ = 0;
   std::string lost_files_;
   bool unsynced_ = false;
   bool full_ = false;

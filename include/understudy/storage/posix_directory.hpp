@@ -13,6 +13,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -320,6 +321,13 @@ public:
         || ::stat((whole_path_ / at).c_str(), &by_path) != 0)
       return is_missing();
     return held.st_dev != by_path.st_dev || held.st_ino != by_path.st_ino;
+  }
+
+  std::uint64_t free_bytes() const override {
+    struct statvfs disk{};
+    if (::fstatvfs(directory_.get(), &disk) != 0)
+      return 0;
+    return std::uint64_t{disk.f_bavail} * disk.f_frsize;
   }
 
   expected<std::unique_ptr<file>> open(std::string_view name) override {
