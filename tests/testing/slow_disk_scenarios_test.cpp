@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 namespace slow_disk_scenarios_test {
@@ -23,10 +24,11 @@ using testing::detail::slow_disks_run;
 namespace {
 
 struct cluster : test_support::scripted_cluster {
-  explicit cluster(std::size_t nodes) : scripted_cluster{nodes, options()} {}
+  explicit cluster(std::size_t nodes, std::uint32_t voters = 3)
+      : scripted_cluster{nodes, options(voters)} {}
 
-  static simulation_options options() {
-    simulation_options o{.rules = {.max_voters = 3}, .durable = 1};
+  static simulation_options options(std::uint32_t voters) {
+    simulation_options o{.rules = {.max_voters = voters}, .durable = 1};
     o.links.in_order = true;
     o.membership.election_timeout = o.core.election_timeout_max;
     return o;
@@ -35,6 +37,18 @@ struct cluster : test_support::scripted_cluster {
   [[nodiscard]] const core_view& view(member_id of) { return run.part<monitor>(of).view(); }
   void slow_down(member_id id, interval each) {
     run.set_rates(id, {.sync_min = each, .sync_max = each});
+  }
+
+  bool can_stop(member_id who) { return run.part<monitor>(run.leader()).safe_to_stop(who).value(); }
+
+  /// Submits a command at the leader every 200 ms, and calls `look` every 20 ms.
+  void write_for(interval time, const std::function<void()>& look = [] {}) {
+    for (int step = 0; step < time / 20ms; ++step) {
+      if (step % 10 == 0)
+        run.submit(a, tally::bump{1});
+      run.run_for(20ms);
+      look();
+    }
   }
 
   /// Returns the age that a node reports for its data.
@@ -94,6 +108,58 @@ TEST_CASE("a disk that hangs is reported within 3 s, and one late sync is not") 
   CHECK(understudy::detail::is_in_contact(x.view(x.a), x.c));
   x.run.run_for(11s);
   CHECK_FALSE(understudy::detail::is_in_contact(x.view(x.a), x.c));
+}
+
+TEST_CASE("a voter is not safe to stop while the others need a stalled disk for a majority") {
+  for (const interval sync : {3s, 10s, 60s}) {
+    CAPTURE(sync);
+    cluster x{3};
+    x.slow_down(x.c, sync);
+    x.write_for(2'400ms);
+    x.write_for(13s, [&] {
+      REQUIRE_FALSE(x.can_stop(x.a));
+      REQUIRE_FALSE(x.can_stop(x.b));
+      REQUIRE(x.can_stop(x.c));
+    });
+  }
+}
+
+TEST_CASE("a voter is safe to stop beside a disk that is only slow") {
+  cluster x{3};
+  x.slow_down(x.c, 1'800ms);
+  x.write_for(8s, [&] { REQUIRE(x.can_stop(x.b)); });
+}
+
+TEST_CASE("a voter is safe to stop again after a stall, even without a further write") {
+  cluster x{3};
+  x.run.stall(x.c, place_of::writer, 4s);
+  x.bump(x.a);
+  x.run.run_for(3s);
+  CHECK_FALSE(x.can_stop(x.b));
+  x.run.run_for(7s);
+  CHECK(x.can_stop(x.b));
+}
+
+TEST_CASE("of five voters, one can stop beside one stalled disk, but not beside two") {
+  cluster x{5, 5};
+  x.slow_down(x.e, 10s);
+  x.write_for(3s);
+  CHECK(x.can_stop(x.b));
+  x.slow_down(x.d, 10s);
+  x.write_for(3s);
+  CHECK_FALSE(x.can_stop(x.b));
+  CHECK(x.can_stop(x.d));
+}
+
+TEST_CASE("a forecast counts the stalled disk of the leader too") {
+  cluster x{3};
+  const auto has_majority = [&] { return x.run.part<monitor>(x.a).what_if({}).value().majority; };
+  x.slow_down(x.b, 10s);
+  x.write_for(3s);
+  CHECK(has_majority());
+  x.slow_down(x.a, 10s);
+  x.write_for(3s);
+  CHECK_FALSE(has_majority());
 }
 
 TEST_CASE("a vote that takes three slow syncs ends an election") {

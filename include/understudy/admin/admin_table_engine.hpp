@@ -195,7 +195,7 @@ inline std::string why_not_safe(const expected<understudy::forecast>& then, memb
   if (then->voters == std::vector{who})
     return "no other member can take its seat";
   if (!then->majority)
-    return "too few of the remaining voters reply";
+    return "too few of the remaining voters reply and store writes in time";
   if (std::ranges::find(then->voters, who) != then->voters.end())
     return "no other member can take its seat";
   if (!then->complete)

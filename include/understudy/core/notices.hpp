@@ -240,6 +240,7 @@ struct core_view {
   instant fresh_until = instant::max();
   interval slow_sync_time{0}; ///< of this node's disk, if it is reported as slow
   bool needs_pull = false;    ///< the process was paused, so only a pull shows the age of the data
+  interval open_sync_time{0}; ///< of this node's disk while a write is open, and otherwise 0
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------

@@ -12,6 +12,9 @@ namespace understudy::detail {
 
 /// Sync time from which a disk is slow. A healthy cloud volume can take 300 ms by chance.
 inline constexpr interval slow_sync = std::chrono::milliseconds{350};
+/// Sync time above which a disk has stalled. A write can take two syncs, and most callers give up
+/// after 5 s.
+inline constexpr interval stalled_sync = std::chrono::seconds{2};
 /// Sync time from which a disk hangs. The node then no longer asks others to wait for it. A write
 /// with a ballot has three syncs.
 inline constexpr interval hanging_sync = std::chrono::seconds{12};

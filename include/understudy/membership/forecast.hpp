@@ -32,7 +32,7 @@ struct supposed {
 struct forecast {
   std::vector<plan_result> steps = {};     ///< the successive results of plan()
   std::vector<member_id> voters = {};      ///< after the last step
-  bool majority = false;                   ///< a majority of `voters` replies, and does not stop
+  bool majority = false;                   ///< a majority of `voters` runs, and stores writes
   bool complete = false;                   ///< all seats are taken, and a member is in line
   std::optional<zone_survival> zones = {}; ///< for `voters`; none if no member names a zone
 };

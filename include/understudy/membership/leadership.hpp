@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/core/sync_time.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/dropping.hpp>
 #include <understudy/membership/entering/relocating.hpp>
@@ -21,6 +22,8 @@
 #include <understudy/membership/whatif.hpp>
 #include <understudy/roster/roster.hpp>
 
+#include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -69,6 +72,7 @@ public:
   /// Runs all tasks. `leaves` is true if this node is leaving. `hands_over` is true while it
   /// transfers leadership, so that the next leader changes the voters.
   void pump(monitor_context s, bool leaves, bool hands_over, const detail::shutdowns& down = {}) {
+    note_stalls(s);
     stops_.pump(s);
     evictor_.pump(s, giver_, down);
     dropper_.pump(s);
@@ -103,11 +107,29 @@ public:
   }
 
 private:
+  /// Time for which a disk still counts as stalled, because one quick reply proves little.
+  static constexpr interval stall_memory = std::chrono::seconds{5};
+
+  /// Only a disk with an open write counts. An idle node repeats the time of its last sync, even
+  /// after its disk has recovered.
+  void note_stalls(const monitor_context& s) {
+    std::erase_if(stalled_at_, [&](const auto& one) { return s.now - one.second > stall_memory; });
+    if (s.view.open_sync_time > detail::stalled_sync)
+      stalled_at_[s.self] = s.now;
+    for (const auto& peer : s.view.peers)
+      if (peer.in_contact && peer.sync_time > detail::stalled_sync
+          && peer.match < s.view.last.index)
+        stalled_at_[peer.id] = s.now;
+  }
+
   [[nodiscard]] plan_input supposed_input(const core_view& view, const signs_of_life& signs,
                                           instant now) const {
     auto in = giver_.supposed_input(view, signs, now);
-    for (auto& one : in.outlooks)
+    for (auto& one : in.outlooks) {
       one.at_stop = stops_.kind_of(*find(*in.newest, one.id), *in.newest);
+      one.stalls = stalled_at_.contains(one.id);
+      one.caught_up = one.caught_up && !one.stalls;
+    }
     return in;
   }
 
@@ -119,6 +141,7 @@ private:
   relocator relocator_;
   hand_back hand_back_;
   detail::stop_handler stops_;
+  std::map<member_id, instant> stalled_at_; ///< the last time at which each disk was stalled
   bool must_stay_ = false;
 };
 

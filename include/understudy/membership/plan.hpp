@@ -50,8 +50,9 @@ struct outlook {
   bool overdue = false;                 ///< leaving for longer than its time limit
   bool held_back = false;               ///< its zone has to wait (roster/zone_failures.hpp)
   stop_kind at_stop = stop_kind::leave; ///< only for forecasts
-  bool lost = false; ///< its process has ended, or its silence is too long for a pause
-  bool away = false; ///< it has not restarted in time, but its eviction is not due yet
+  bool lost = false;   ///< its process has ended, or its silence is too long for a pause
+  bool away = false;   ///< it has not restarted in time, but its eviction is not due yet
+  bool stalls = false; ///< only for forecasts: it replies, but its disk has stalled
 };
 
 /// The input of plan().

@@ -26,6 +26,11 @@ namespace detail {
   return found == in.outlooks.end() ? stop_kind::leave : found->at_stop;
 }
 
+[[nodiscard]] inline bool has_stalled_disk(const plan_input& in, member_id id) {
+  const auto found = std::ranges::find(in.outlooks, id, &outlook::id);
+  return found != in.outlooks.end() && found->stalls;
+}
+
 inline void pass_over_silent(plan_input& in) {
   for (auto& one : in.outlooks)
     one.passed_over = one.passed_over || (!one.in_contact && one.id != in.self);
@@ -48,8 +53,10 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   who->status = std::max(who->status, dies ? standing::evicted : standing::leaving);
   if (dies) // the seat stays open for long enough that silent listeners are passed over
     pass_over_silent(in);
+  const bool stalls = has_stalled_disk(in, what.who);
   std::erase_if(in.outlooks, [&](const outlook& o) { return o.id == what.who; });
-  in.outlooks.push_back({.id = what.who, .caught_up = !dies, .in_contact = !dies});
+  in.outlooks.push_back(
+      {.id = what.who, .caught_up = !dies, .in_contact = !dies, .stalls = stalls});
 }
 
 [[nodiscard]] inline bool answers(const plan_input& in, member_id id) {
@@ -98,8 +105,8 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   const auto answers = [&](member_id id) {
     const auto ends
         = [id](const supposed& one) { return one.who == id && one.fate == fate::stops; };
-    return detail::answers(in, id) && !find(content, id)->stopping
-           && std::ranges::none_of(what, ends);
+    return detail::answers(in, id) && !detail::has_stalled_disk(in, id)
+           && !find(content, id)->stopping && std::ranges::none_of(what, ends);
   };
   const auto living = std::ranges::count_if(content.voters, answers);
   result.zones = survival_of(content, answers);
@@ -108,8 +115,8 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   return result;
 }
 
-/// Returns true if a majority still replies after `who` has stopped. If it leaves, it must lose its
-/// vote, and every seat must be taken.
+/// Returns true if a majority still stores writes after `who` has stopped. If it leaves, it must
+/// lose its vote, and every seat must be taken.
 [[nodiscard]] inline bool is_safe_to_stop(const plan_input& in, member_id who) {
   const auto then = plan_if(in, {{who, fate::stops}});
   if (detail::stop_kind_of(in, who) != stop_kind::leave)

@@ -463,6 +463,7 @@ private:
     const auto* own = listing ? find(*listing, state_.self) : nullptr;
     const bool keeps_pin = own && has_lasting_pin(*listing, *own);
     const auto fresh_until = leader ? leader->fresh_until(state_) : instant::max();
+    const bool is_writing = state_.durable.waited(now) > interval{0};
     return {.term = summary.term,
             .leader = summary.leader,
             .leader_heard = leader_sight::last_sign(roles_, now),
@@ -493,7 +494,8 @@ private:
             .replica_pauses = state_.is_busy() || compaction_.pauses_replica(state_),
             .fresh_until = fresh_until,
             .slow_sync_time = disk_.slow_time(),
-            .needs_pull = summary.needs_pull};
+            .needs_pull = summary.needs_pull,
+            .open_sync_time = is_writing ? state_.sync_time : interval{0}};
   }
 
   /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.

@@ -357,7 +357,7 @@ namespace detail {
   }
   text += "voters:" + detail::names_in(forecast, "voters");
   text += detail::is_true(forecast, "majority") ? "\na majority of them replies"
-                                                : "\ntoo few of them reply for a majority";
+                                                : "\ntoo few of them reply in time for a majority";
   text += detail::is_true(forecast, "complete") ? ", and every seat is filled\n"
                                                 : ", and a seat stays empty\n";
   return text + detail::survival_line(forecast);
