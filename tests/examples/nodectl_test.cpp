@@ -707,6 +707,24 @@ TEST_CASE_FIXTURE(fixture, "finish-update takes no step while a member reports a
   CHECK(text.str().find("bob reports: its host is refused") != std::string::npos);
 }
 
+TEST_CASE_FIXTURE(fixture, "finish-update names a member with a slow disk, and finishes") {
+  for (const auto sync : {std::chrono::milliseconds{400}, std::chrono::milliseconds{20'000}}) {
+    understudy::node_status bob;
+    bob.slow_sync_time = sync;
+    const auto problem = understudy::detail::disk_remark(bob);
+    auto status = status_of("11", "ann", "leader");
+    status["ready"] = true;
+    status["members"][1]["report"] = {{"problem", problem}};
+    nodes.answers["a:1 GET /admin/status"]
+        = {.status = 200, .body = status, .bytes = status.dump()};
+    const auto line = read({"--admin", "a:1", "finish-update"});
+    std::ostringstream text;
+    data_client service{line.options, nodes, text};
+    CHECK_NOTHROW(update_finisher(line.options, service, text).run());
+    CHECK(text.str() == "bob reports: " + problem + "\nthe update is complete\n");
+  }
+}
+
 TEST_CASE_FIXTURE(fixture, "finish-update lets an operator or a script stop at a changed rule") {
   auto remark = understudy::detail::changed_replay({});
   const auto switches = [&](std::vector<const char*> flags, std::optional<bool> answer) {

@@ -281,6 +281,9 @@ TEST_CASE("a node waits for no voters that run, and names its slow disk") {
   CHECK(why_not_ready(board.read())
         == "this node knows no leader, although a majority of the voters runs; its disk is slow: "
            "a sync has taken 700 ms");
+  CHECK(problem_of(board.read())
+        == "knows no leader, although a majority of the voters runs; its disk is slow: a sync has "
+           "taken 700 ms");
   auto view = view_of(four());
   view.slow_sync_time = std::chrono::seconds{20};
   write(board, view);

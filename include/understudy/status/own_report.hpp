@@ -15,16 +15,16 @@
 
 namespace understudy {
 
-/// Returns the reason why a node is not ready, and its progress if it catches up. A full or slow
-/// disk is a problem too. Returns an empty text if there is none.
-[[nodiscard]] inline std::string problem_of(const node_status& now) {
+namespace detail {
+
+/// Returns the problem of a node without regard to the speed of its disk, or an empty text.
+[[nodiscard]] inline std::string main_problem_of(const node_status& now) {
   const auto state = readiness_of(now);
   const auto progress = progress_of(now);
   if (now.ready && !now.serves())
     return now.draining ? "stopping" : now.application_problem.substr(0, 500);
-  if (auto disk = detail::disk_remark(now);
-      !disk.empty() && state != readiness::failed && !now.has_lost_files())
-    return disk;
+  if (now.disk_full && state != readiness::failed && !now.has_lost_files())
+    return disk_remark(now);
   if (state == readiness::ready && progress.empty())
     return now.measures.core.snapshot_failures > 0 ? now.obstacle.detail.substr(0, 500) : "";
   if (state == readiness::failed)
@@ -36,8 +36,21 @@ namespace understudy {
   if (state != readiness::no_leader)
     return progress.empty() ? "catching up" : "catching up: " + progress;
   const std::string reason
-      = now.leader ? "cannot reach the leader" : "knows no leader" + detail::awaited_by(now);
+      = now.leader ? "cannot reach the leader" : "knows no leader" + awaited_by(now);
   return now.catch_up.is_active() ? reason + "; " + progress : reason;
+}
+
+} // namespace detail
+
+/// Returns the reason why a node is not ready, and its progress if it catches up. A full or slow
+/// disk is a problem too. Returns an empty text if there is none.
+///
+/// A slow disk comes last, so a text that begins with it shows that the node has no other problem.
+[[nodiscard]] inline std::string problem_of(const node_status& now) {
+  auto text = detail::main_problem_of(now);
+  if (!now.disk_full && now.slow_sync_time.count() > 0)
+    text += (text.empty() ? "" : "; ") + detail::disk_remark(now);
+  return text;
 }
 
 [[nodiscard]] inline member_report own_report(const node_status& status, const monitor& seats,

@@ -228,13 +228,17 @@ struct cluster_survey {
 
 namespace detail {
 
+/// These texts begin a `disk_remark`. nodectl looks for them in reports, so they never change.
+inline constexpr auto slow_disk_start = "its disk is slow";
+inline constexpr auto hanging_disk_start = "its disk hangs";
+
 /// Returns a remark on the disk of a node, or an empty text if it is healthy.
 [[nodiscard]] inline std::string disk_remark(const node_status& s) {
   if (s.disk_full)
     return "its disk is full";
   if (s.slow_sync_time.count() == 0)
     return {};
-  return (s.slow_sync_time < hanging_sync ? "its disk is slow" : "its disk hangs")
+  return (s.slow_sync_time < hanging_sync ? slow_disk_start : hanging_disk_start)
          + (": a sync has taken " + std::to_string(s.slow_sync_time.count()) + " ms");
 }
 

@@ -59,11 +59,17 @@ public:
 
 private:
   /// A host whose types are refused counts in no step. It only keeps its node from being ready.
+  /// A slow disk only delays the steps.
   void require_sound_members(const json_tree& status) {
-    for (const auto& one : status["members"].items)
-      if (const auto problem = one["report"]["problem"].text; !problem.empty())
-        service_.refuse("nothing has changed, because " + one["name"].text
-                        + " reports: " + problem);
+    for (const auto& one : status["members"].items) {
+      const auto problem = one["report"]["problem"].text;
+      const auto report = one["name"].text + " reports: " + problem;
+      if (problem.starts_with(understudy::detail::slow_disk_start)
+          || problem.starts_with(understudy::detail::hanging_disk_start))
+        out_ << printable(report) << std::endl;
+      else if (!problem.empty())
+        service_.refuse("nothing has changed, because " + report);
+    }
   }
 
   /// Returns the name of a member that reports a changed rule, or an empty text.
