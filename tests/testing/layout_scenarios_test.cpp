@@ -50,12 +50,16 @@ struct other_draft : builds::marked_field {
 /// Three durable nodes, which begin with the build `Old`.
 template <class Old> class update : public testing::simulation<builds::shop<builds::first>> {
 public:
-  explicit update(std::uint64_t seed) : simulation{{.durable = 1}, seed} {
+  /// The cluster begins with version `protocol`. A restarted node knows all versions.
+  explicit update(std::uint64_t seed, std::uint32_t protocol = protocol_newest)
+      : simulation{{.durable = 1}, seed} {
+    cluster().protocol = [protocol](const member&) { return protocol; };
     use_other_build<builds::shop<Old>>();
     all = {found("a")};
     all.push_back(enter("b"));
     all.push_back(enter("c"));
     run_for(3s);
+    cluster().protocol = {};
   }
 
   template <class Build> void restart_with(member_id node) {
@@ -75,10 +79,20 @@ public:
     return got ? errc::none : got.error().code;
   }
 
-  /// Requests version 2, and returns true if the cluster then uses it.
-  bool switches() {
+  /// Raises the protocol, and returns `pause` after the leader has committed that.
+  void raise_protocol(interval pause) {
+    const auto in_use
+        = [&] { return cluster().look(leader()).committed.content->protocol_version; };
+    REQUIRE(in_use() < protocol_newest);
+    give_order(all[0], use_protocol_version{protocol_newest});
+    REQUIRE(run_until([&] { return in_use() == protocol_newest; }, 10s));
+    run_for(pause);
+  }
+
+  /// Requests version 2, and returns true if the cluster uses it after `time`.
+  bool switches(interval time = 3s) {
     give_order(all[0], use_machine_version{2});
-    run_for(3s);
+    run_for(time);
     return cluster().look(leader()).committed.content->machine_version == 2;
   }
 
@@ -161,6 +175,31 @@ TEST_CASE("the switch waits until all members have the same draft, apart from th
     run.restart_with<marked_with_query>(odd);
     CHECK(run.switches());
   }
+}
+
+TEST_CASE("a switch just after a rise of the protocol waits for the drafts") {
+  for (const auto protocol : {layouts_since - 1, layouts_since})
+    for (const interval pause : {0ms, 1ms, 2ms, 4ms, 8ms, 16ms}) {
+      CAPTURE(protocol);
+      CAPTURE(pause);
+      for (const bool differs : {true, false}) {
+        update<builds::first> run{1, protocol};
+        for (const auto node : run.all)
+          differs&& node == run.all.back() ? run.restart_with<other_draft>(node)
+                                           : run.restart_with<builds::marked_field>(node);
+        run.raise_protocol(pause);
+        CHECK(run.switches(differs ? 8s : 1s) == !differs);
+      }
+    }
+}
+
+TEST_CASE("a stopped member that declares no draft delays the switch only for seconds") {
+  update<builds::first> run{1, layouts_since - 1};
+  for (const auto node : run.all)
+    run.restart_with<builds::marked_field>(node);
+  run.crash(run.leader() == run.all[1] ? run.all[2] : run.all[1]);
+  run.raise_protocol(0ms);
+  CHECK(run.switches(6s));
 }
 
 TEST_CASE("a member withdraws its draft after a rollback, and drafts delay no command") {

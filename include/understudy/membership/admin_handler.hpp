@@ -12,11 +12,13 @@
 #include <understudy/membership/handing_over.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
+#include <understudy/roster/layout_votes.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -180,11 +182,14 @@ public:
     if (!s.view.leads || !s.view.newest.content)
       return send({from, id, fail(errc::not_leader, {}, s.view.leader)}, s);
     begin_term(s.view);
+    note_protocol(s);
     const auto same = [&](const auto& one) { return one.from == from && one.id == id; };
     if (const auto old = std::ranges::find_if(done_, same); old != done_.end())
       return send(*old, s); // the reply was lost
     if (std::ranges::any_of(open_, same))
       return; // a retry: the reply follows
+    if (awaits_drafts(what, s))
+      return; // the sender repeats the request
     if (open_.size() >= orders_max)
       return send(
           {from, id, fail(errc::overloaded, "too many admin requests are open: try again later")},
@@ -230,6 +235,7 @@ public:
   /// Their senders repeat them.
   void pump(monitor_context s) {
     begin_term(s.view);
+    note_protocol(s);
     decide_leaves(s);
     for (std::size_t i = 0; i < open_.size();) {
       auto& one = open_[i];
@@ -280,6 +286,31 @@ private:
     if (!view.leads || view.term != term_)
       open_.clear();
     term_ = view.term;
+  }
+
+  /// Runs on every node, because the leader may change between the two steps of an update.
+  void note_protocol(const monitor_context& s) {
+    if (!s.view.newest.content)
+      return;
+    const auto in_use = s.view.newest.content->protocol_version;
+    const auto before = std::exchange(protocol_, in_use);
+    if (before > 0 && before < in_use && in_use >= layouts_since)
+      drafts_due_ = s.now + options_->order_patience / 2;
+  }
+
+  /// Returns true if `what` is a switch that has to wait for the drafts of a member.
+  ///
+  /// After a rise of the protocol, the members vote on the layout, and then declare their drafts
+  /// anew. The wait has a limit, because an older release or a stopped node declares none.
+  [[nodiscard]] bool awaits_drafts(const order& what, const monitor_context& s) const {
+    const auto* use = std::get_if<use_machine_version>(&what);
+    const auto& in = *s.view.newest.content;
+    if (!use || use->version <= in.machine_version || s.now >= drafts_due_ || !options_->types.list)
+      return false;
+    return std::ranges::any_of(in.members, [&](const member& m) {
+      return m.status == standing::present && m.machine_version == use->version
+             && detail::drafts_of(in, m.id).empty();
+    });
   }
 
   void carry_out(open_order& one, roster_change what, monitor_context& s) {
@@ -359,6 +390,8 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   term_number term_ = {};
+  std::uint32_t protocol_ = 0;        ///< in use, as of the last step
+  instant drafts_due_ = {};           ///< end of the wait in `awaits_drafts`
   std::vector<open_order> open_ = {}; ///< at most `orders_max`
   std::deque<result> done_ = {};      ///< at most `orders_max`; a retry gets the stored reply
   std::vector<result> own_ = {};
