@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -23,7 +24,9 @@ struct shared_event {
   event_number number = {};
   bytes payload = {};
   mutable std::shared_ptr<const void> decoded = nullptr; ///< a `topic_event`
-  mutable std::string text = {};                         ///< a server-sent event
+  /// The server-sent event, by the newest version whose fields it always shows. A text never
+  /// changes, so other threads may read it through a view.
+  mutable std::map<std::uint32_t, std::string> texts = {};
 };
 
 using shared_events = std::vector<std::shared_ptr<const shared_event>>;

@@ -59,26 +59,25 @@ public:
     if (!start)
       return reply(error_answer(start.error()));
     const auto made = std::make_shared<topic_stream>(of, entry.member, asked, std::move(reply));
-    made->type_ = entry.reply;
+    std::weak_ptr<const node_body> node; // set if the stream leaves out unused fields
     if (entry.is_offered && of.kind().common_from > 0)
-      made->node_ = of.weak_from_this();
+      node = of.weak_from_this();
     if (topics.are_named)
       for (const auto& name : names)
         made->labels_.push_back(in_ascii(bytes_field("topic", name)) + ',');
-    auto take = [loop = std::move(loop), type = entry.reply, first_owner = std::shared_ptr{made},
-                 weak = std::weak_ptr{made}](event_batch batch) mutable {
-      for (const auto& one : *batch.events)
-        if (one->text.empty())
-          one->text
-              = id_line({one->number, batch.next.cluster}) + data_line(type.get(), one->payload);
-      loop([owner = std::exchange(first_owner, nullptr), weak, batch = std::move(batch)] {
-        if (owner)
-          respond(owner, batch);
-        else if (const auto self = weak.lock())
-          std::exchange(self->take_, nullptr)(self->text_of(batch));
-      });
-      return false;
-    };
+    auto take
+        = [loop = std::move(loop), type = entry.reply, node, first_owner = std::shared_ptr{made},
+           weak = std::weak_ptr{made}](event_batch batch) mutable {
+            auto texts = shared_texts(batch, type.get(), pending_fields(node));
+            loop([owner = std::exchange(first_owner, nullptr), weak, batch = std::move(batch),
+                  texts = std::move(texts)] {
+              if (owner)
+                respond(owner, batch, texts);
+              else if (const auto self = weak.lock())
+                std::exchange(self->take_, nullptr)(self->text_of(batch, texts));
+            });
+            return false;
+          };
     made->feed_.begin(
         {std::move(*start), progress_period, std::move(take), {names.begin() + 1, names.end()}});
   }
@@ -87,6 +86,7 @@ private:
   using event_batch = understudy::detail::event_batch;
   using topic_cursor = understudy::detail::topic_cursor;
   using want = understudy::detail::fetch_events::want;
+  using event_texts = std::vector<std::string_view>; ///< the events of a batch own them
 
   static constexpr auto topics_max = understudy::detail::subscription_terms::topics_max;
   /// The server notices a lost caller only when it sends.
@@ -108,12 +108,34 @@ private:
     return want{std::move(topic), topic_cursor{{*number}, {*cluster}}};
   }
 
+  /// Selects no field after the switch, so that all streams then share one text.
+  [[nodiscard]] static hidden_fields pending_fields(const std::weak_ptr<const node_body>& of) {
+    const auto node = of.lock();
+    return node && node->service_version() < node->kind().version ? unused_fields(*node)
+                                                                  : hidden_fields{};
+  }
+
+  /// Runs in the reader's thread. Only the first stream that needs a text converts its event.
+  [[nodiscard]] static event_texts shared_texts(const event_batch& batch,
+                                                const wire::detail::description* type,
+                                                hidden_fields hidden) {
+    event_texts all;
+    all.reserve(batch.events->size());
+    for (const auto& one : *batch.events) {
+      auto& text = one->texts[hidden.after];
+      if (text.empty())
+        text = id_line({one->number, batch.next.cluster}) + data_line(type, one->payload, hidden);
+      all.emplace_back(text);
+    }
+    return all;
+  }
+
   [[nodiscard]] static std::string id_line(const topic_cursor& at) {
     return "id: " + std::to_string(at.cluster.value) + '-' + std::to_string(at.number.value) + '\n';
   }
 
   [[nodiscard]] static std::string data_line(const wire::detail::description* type,
-                                             const bytes& payload, hidden_fields hidden = {}) {
+                                             const bytes& payload, hidden_fields hidden) {
     auto json = type ? json_field("payload", *type, payload.view(), {}, hidden).value_or("") : "";
     if (json.empty())
       json = bytes_field("payload_bytes", to_base64(payload.text()));
@@ -142,8 +164,9 @@ private:
   }
 
   /// An `EventSource` hides the status of a response, so it gets each failure as an event.
-  static void respond(const std::shared_ptr<topic_stream>& self, const event_batch& first) {
-    auto made = event_answer("retry: 1000\n" + self->text_of(first));
+  static void respond(const std::shared_ptr<topic_stream>& self, const event_batch& first,
+                      const event_texts& texts) {
+    auto made = event_answer("retry: 1000\n" + self->text_of(first, texts));
     if (!self->has_failed_)
       made.more = [self](part_taker take) { self->next(std::move(take)); };
     else if (!self->takes_only_events_)
@@ -158,37 +181,23 @@ private:
     feed_.resume();
   }
 
-  [[nodiscard]] std::string text_of(const event_batch& batch) {
+  [[nodiscard]] std::string text_of(const event_batch& batch, const event_texts& texts) {
     has_failed_ = failure_of(batch).code != errc::none;
     if (has_failed_)
       return failure_event(error_answer(failure_of(batch)));
     // Some readers keep an id only from an event with data.
     if (batch.events->empty())
       return id_line(batch.next) + (is_browser_ ? "event: progress\ndata:\n\n" : "\n");
-    const auto hidden = pending_fields();
     std::string text;
-    for (std::size_t i = 0; i < batch.events->size(); ++i) {
+    for (std::size_t i = 0; i < texts.size(); ++i) {
       const auto start = text.size();
-      const auto& one = *(*batch.events)[i];
-      text += hidden ? id_line({one.number, batch.next.cluster})
-                           + data_line(type_.get(), one.payload, *hidden)
-                     : one.text;
+      text += texts[i];
       if (!labels_.empty())
         text.insert(text.find('{', start) + 1, labels_[batch.places.empty() ? 0 : batch.places[i]]);
     }
     return text;
   }
 
-  /// Returns none after the switch. The texts that all streams share are then right.
-  [[nodiscard]] std::optional<hidden_fields> pending_fields() const {
-    const auto node = node_.lock();
-    if (!node || node->service_version() >= node->kind().version)
-      return std::nullopt;
-    return unused_fields(*node);
-  }
-
-  wire::detail::shared_description type_;
-  std::weak_ptr<const node_body> node_; ///< set if the stream leaves out unused fields
   understudy::detail::topic_feed feed_;
   std::vector<std::string> labels_; ///< the field `topic` for each topic, if events have it
   bool is_browser_;
