@@ -19,6 +19,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace switch_test {
 
@@ -30,10 +31,15 @@ struct buy {
   using reply = bool;
 };
 struct actors : as_member<1, mailboxes, 4> {};
+struct guests : as_member<2, mailboxes, 4> {};
 
-template <std::uint32_t Version> struct shop : combined<shop<Version>, actors> {
+template <std::uint32_t Version> struct shop : combined<shop<Version>, actors, guests> {
   static constexpr std::string_view service_name = "shop";
   using versions = service_version<Version>;
+};
+
+struct kiosk : combined<kiosk, actors> {
+  static constexpr std::string_view service_name = "kiosk";
 };
 
 struct first {
@@ -161,6 +167,36 @@ TEST_CASE_FIXTURE(updated, "the switch is refused while two nodes have other dra
   REQUIRE(other.leave().get());
   CHECK(own->use_machine_version(2).get());
   a.stop().wait();
+}
+
+TEST_CASE_FIXTURE(updated, "kinds of one name in two members conflict only within each member") {
+  const auto other = spawn_node<shop<2>>(system, {.name = "b", .seeds = {*own}}).value();
+  std::vector hosts{
+      spawn_host(system, own->member<actors>(), {with_types<second>()}).value(),
+      spawn_host(system, other.member<guests>(), {with_types<other_draft>()}).value()};
+  await_drafts(4);
+  SUBCASE("so the cluster switches") {
+    CHECK(own->use_machine_version(2).get());
+  }
+  SUBCASE("so an equal kind of the other member hides no conflict") {
+    hosts.push_back(spawn_host(system, other.member<actors>(), {with_types<first>()}).value());
+    hosts.push_back(spawn_host(system, own->member<guests>(), {with_types<other_draft>()}).value());
+    await_drafts(6);
+    CHECK_FALSE(own->use_machine_version(2).get());
+  }
+  for (const auto& one : hosts)
+    one.stop().wait();
+  other.stop().wait();
+}
+
+TEST_CASE("a kind in the only mailboxes has the subject that release 0.9.0 declares") {
+  const structures::detail::kind_types types{"seat",
+                                             understudy::detail::outline_of_kind<seat<second>>};
+  const auto subject_in = [&](const machine_kind& machine) {
+    return types.draft_in(2, machine, actors::number) >> 24 & UINT16_MAX;
+  };
+  CHECK(subject_in(kind_of<kiosk>()) == digest_of(bytes{"seat"}.view()) % UINT16_MAX + 1);
+  CHECK(subject_in(kind_of<shop<2>>()) != subject_in(kind_of<kiosk>()));
 }
 
 TEST_CASE_FIXTURE(updated, "a host warns of an added field in a key before the switch") {

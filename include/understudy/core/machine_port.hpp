@@ -94,6 +94,8 @@ struct machine_kind {
   std::vector<std::string> (*outdated_in)(std::uint32_t version) = nullptr;
   detail::command_table commands = {};
   std::uint32_t common_from = 0; ///< the first version that counts for the whole service; 0: none
+  /// The numbers of the members that have the same type as another member.
+  std::vector<std::uint16_t> twin_members = {};
 };
 
 /// The commands that one command has applied, in their order, each as if it had come by itself.

@@ -368,13 +368,14 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
     plan->admission->pools.push_back(one.pool);
   guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{
       plan->admission, &plan->admission->obstacle});
-  plan->admission->kinds = check_of_kinds(plan->terms.types, from.route().value_or(0));
+  const auto member = from.route().value_or(0);
+  plan->admission->kinds = check_of_kinds(plan->terms.types, member);
   if (const auto checks = from.body().checks()) {
     checks->add(std::shared_ptr<const understudy::detail::state_check>{plan->admission,
                                                                        &plan->admission->kinds});
     if (plan->terms.common_from > 0) // otherwise the kinds have their own switch
       for (const auto& one : plan->terms.types)
-        checks->add_draft(one.draft_in(plan->terms.version));
+        checks->add_draft(one.draft_in(plan->terms.version, from.body().kind(), member));
   }
   singleton_lock lock{handler_for(system, lease_source{from}), options.lease,
                       std::bind_front(send_host_call, plan), host_lapse_limit, plan->lapses};

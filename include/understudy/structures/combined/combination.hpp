@@ -213,12 +213,20 @@ template <class M> struct combination {
       const machine_kind& one = kind_of<typename Tag::machine>();
       if (Tag::number == wire::adopted_member)
         all.service = one.service;
+      if (has_twin<Tag>(tags{}))
+        all.twin_members.push_back(Tag::number);
       add_member(all, one);
     });
     return all;
   }
 
 private:
+  template <class Tag, class... Tags> [[nodiscard]] static bool has_twin(type_list<Tags...>) {
+    return ((Tags::number != Tag::number
+             && std::is_same_v<typename Tags::machine, typename Tag::machine>)
+            || ...);
+  }
+
   [[nodiscard]] static std::vector<std::uint16_t> counts_in(std::uint32_t version) {
     std::vector<std::uint16_t> all{commands_traits<M>::size_in(version)};
     for_each_in(version, [&]<class Tag>(Tag) {

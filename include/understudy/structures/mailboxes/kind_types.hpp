@@ -6,6 +6,7 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/machine_port.hpp>
 #include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/layout_table.hpp>
 #include <understudy/wire/layout.hpp>
@@ -33,10 +34,17 @@ struct kind_types {
   std::uint32_t known; ///< the version of this kind, or of its host
   std::size_t messages;
 
-  /// Returns the `layout_draft` of this kind in `version`.
-  [[nodiscard]] std::uint64_t draft_in(std::uint32_t version) const {
-    const auto subject = static_cast<std::uint16_t>(digest_of(bytes{name}.view()) % UINT16_MAX + 1);
-    return understudy::detail::layout_draft::of(subject, types.digest_in(version));
+  /// Returns the `layout_draft` of this kind in `version`, for a member of `machine`.
+  ///
+  /// Kinds of one name in two members are unrelated, so each has its own subject. With only one
+  /// `mailboxes`, the subject is that of the name, which release 0.9.0 declares too.
+  [[nodiscard]] std::uint64_t draft_in(std::uint32_t version, const machine_kind& machine,
+                                       std::uint16_t member) const {
+    auto subject = digest_of(bytes{name}.view()) % UINT16_MAX;
+    if (std::ranges::count(machine.twin_members, member) > 0)
+      subject = (subject + 1 + member) % UINT16_MAX;
+    return understudy::detail::layout_draft::of(static_cast<std::uint16_t>(subject + 1),
+                                                types.digest_in(version));
   }
 
   /// Works like `build_types::check`.
