@@ -243,6 +243,39 @@ TEST_CASE_FIXTURE(loaded, "a host gives up its names if its node applies nothing
   }
 }
 
+TEST_CASE_FIXTURE(loaded, "a host on a client notices a stall while it checks for the switch") {
+  terms.lease = 10s;
+  terms.version = 2;
+  terms.common_from = 1;
+  is_on_client = true;
+  apply(mail::join{{2}, 1h, 1}); // the first host sets the version of the kinds
+  apply(mail::leave{{2}});
+  start_host();
+  REQUIRE(usage().version == 1);
+  apply(mail::renew{{1}, 1h});
+  run();
+  for (auto& poll : calls)
+    poll.then = [this, then = poll.then](const expected<reply>& got, instant at) {
+      is_stalled = true;
+      then(got, at);
+    };
+  post("k/a");
+  REQUIRE_FALSE(runs("k/a"));
+  time_out_queries(10s);
+  CHECK_FALSE(unfit);
+  SUBCASE("and gives up its names") {
+    time_out_queries(5s);
+    CHECK(unfit == unfitness::node_stalls);
+    CHECK(host->has_ended());
+  }
+  SUBCASE("but stays if the node replies again") {
+    is_stalled = false;
+    run();
+    CHECK(runs("k/a"));
+    CHECK_FALSE(unfit);
+  }
+}
+
 TEST_CASE_FIXTURE(loaded, "during a lapse no handler begins, and only always_on actors end") {
   terms.always_on = {"k/on"};
   start_host();

@@ -7,6 +7,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/named/host/host_driver.hpp>
 #include <understudy/named/host/remarks.hpp>
+#include <understudy/structures/contender.hpp>
 #include <understudy/structures/mailboxes/kind_census.hpp>
 
 #include <algorithm>
@@ -80,6 +81,20 @@ private:
   bool is_lost_ = false;
 };
 
+/// The results of the queries that the host needs for new work: its poll and its check of the
+/// version. The host waits for one of them at all times, so each must be able to show a stall.
+struct work_reads {
+  instant replied_at = instant::min();
+  instant failed_at = instant::min();
+
+  void on_result(errc code, instant now) {
+    if (code == errc::none || code == errc::overloaded)
+      replied_at = now;
+    else if (!contender::is_final(code))
+      failed_at = now;
+  }
+};
+
 /// The data that all parts of a host share.
 struct host_context {
   mail::host_driver& driver;
@@ -93,6 +108,7 @@ struct host_context {
   log_index taken = {};          ///< of the newest work
   std::uint64_t placement = 0;   ///< changes when a host joins or leaves
   bool is_held = true;           ///< false while the lease has lapsed
+  work_reads reads = {};
   host_remarks remarks{driver};
   kind_census census = {};
   bool wants_census = false; ///< until `host_declaration` asks for a new one

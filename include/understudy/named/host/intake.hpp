@@ -40,8 +40,8 @@ public:
   /// Each renewal is an entry, so the first reader soon gets a reply. A long silence under a
   /// held lease means that the node applies nothing. A node that only lags still replies.
   [[nodiscard]] bool is_stalled(instant held_since) const {
-    return failed_at_
-           >= std::max(replied_at_, held_since) + std::max(in_.terms.lease * 3 / 2, stall_min);
+    return in_.reads.failed_at >= std::max(in_.reads.replied_at, held_since)
+                                      + std::max(in_.terms.lease * 3 / 2, stall_min);
   }
 
   [[nodiscard]] bool lags() const { return lag_.must_leave(); }
@@ -87,10 +87,7 @@ private:
     };
     query_.ask({in_.token, seen_, newest_page}, now, send,
                [this](expected<work_reply> got, instant time) {
-                 if (got || got.error().code == errc::overloaded)
-                   replied_at_ = time;
-                 else if (!contender::is_final(got.error().code))
-                   failed_at_ = time;
+                 in_.reads.on_result(got ? errc::none : got.error().code, time);
                  return got && on_newest(*got, time);
                });
   }
@@ -260,8 +257,6 @@ private:
   std::vector<mail_lane*> gaps_; ///< the lanes with skipped messages, in the order of their turns
   std::size_t ignored_ = 0;      ///< messages of this placement that cannot run here
   std::set<std::string> lacked_;
-  instant replied_at_ = instant::min();
-  instant failed_at_ = instant::min();
 };
 
 } // namespace understudy::structures::detail

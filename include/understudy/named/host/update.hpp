@@ -16,6 +16,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 namespace understudy::structures::detail {
 
@@ -140,8 +141,11 @@ private:
   /// Calls `then(true)` after a reply, and `then(false)` after a refusal.
   template <class Then> void call(request_body what, Then then) {
     is_calling_ = true;
-    in_.calls.call(std::move(what), in_.terms.lease,
-                   [this, then](const expected<reply>& got, instant now) {
+    const bool is_check = std::holds_alternative<query>(what); // it has the deadline of a poll
+    in_.calls.call(std::move(what), is_check ? in_.terms.lease / 2 : in_.terms.lease,
+                   [this, then, is_check](const expected<reply>& got, instant now) {
+                     if (is_check)
+                       in_.reads.on_result(got ? errc::none : got.error().code, now);
                      const bool has_result = got || contender::is_final(got.error().code);
                      is_calling_ = false;
                      pause_.on_result(has_result ? errc::none : got.error().code, now);
