@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <filesystem>
 #include <future>
 #include <stop_token>
@@ -112,6 +113,21 @@ TEST_CASE_FIXTURE(calling, "a key names one message, at a node and at a client")
   CHECK(error_of(got(names.request<logbook>("a", append{"3"}, "")))
         == "rejected: the idempotency key is empty");
   CHECK(got(names.query<logbook>("a", logbook::read{})) == "12");
+}
+
+TEST_CASE_FIXTURE(calling, "plain sends are stored while no host runs, and get their replies") {
+  constexpr std::size_t count = 300;
+  const caf::scoped_actor self{system};
+  const auto to = forget_type(names.actor<logbook>("a"));
+  for (std::size_t i = 0; i < count; ++i)
+    post(origin{forget_type(self->ctrl())}, to, append{"."});
+  REQUIRE(eventually([&] {
+    return got(first.member<logbooks>().query(mailboxes::get_usage{})).value().waiting == count;
+  }));
+  const auto part = host(first);
+  for (std::size_t i = 1; i <= count; ++i)
+    self->receive([&](const std::string& text) { CHECK(text.size() == i); },
+                  [](const caf::error& why) { FAIL(as_failure(why)); });
 }
 
 TEST_CASE_FIXTURE(calling, "a query needs no host, passes the mailbox, and writes no entry") {

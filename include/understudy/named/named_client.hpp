@@ -61,7 +61,8 @@ sender_for(caf::actor_system& system, const caller<mailboxes>& from);
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
-                                 understudy::detail::http_caller http = {});
+                                 understudy::detail::http_caller http = {},
+                                 bool is_plain_send = false);
 
 /// See `name_reader::add`. `then` runs in the reader's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,

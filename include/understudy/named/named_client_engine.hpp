@@ -168,16 +168,16 @@ UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
-                                 understudy::detail::http_caller http) {
+                                 understudy::detail::http_caller http, bool is_plain_send) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
-                   http = std::move(http),
+                   http = std::move(http), is_plain_send,
                    types = by.source.first->accepts_types() ? nullptr : types,
                    guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.follow_switch(letter.body.version);
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
-                  std::move(guarded), std::move(key), types, std::move(http));
+                  std::move(guarded), std::move(key), types, std::move(http), is_plain_send);
   });
 }
 
@@ -243,7 +243,8 @@ public:
       letter = fail(errc::rejected, letter->to + " would wait for itself: use named::send");
     const bool wants_answer = what->sender && (what->mid.is_request() || decode);
     send_letter(*by_, std::move(letter), wants_answer, timeout_,
-                responder{what->sender, what->mid, wants_answer ? decode : nullptr}, {}, types);
+                responder{what->sender, what->mid, wants_answer ? decode : nullptr}, {}, types, {},
+                !what->mid.is_request());
     return static_cast<enqueue_result>(true);
   }
 

@@ -67,10 +67,11 @@ public:
   void flush() { windows_.flush(); }
 
   /// An empty `key` stands for a message without an idempotency key. With `types`, the message
-  /// is sent only if they fit the recorded layout of its kind.
+  /// is sent only if they fit the recorded layout of its kind. A plain `send` of CAF can want
+  /// an answer, but it goes at once, because its sender does not wait for that answer.
   void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {},
            const understudy::detail::kind_outline* types = nullptr,
-           understudy::detail::http_caller http = {}) {
+           understudy::detail::http_caller http = {}, bool is_plain_send = false) {
     if (auto bad
         = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
       return then(fail(errc::rejected, std::move(*bad)));
@@ -82,9 +83,10 @@ public:
     bytes_ += what.size() + key.size();
     deadlines_.emplace_hint(deadlines_.end(), deadline, newest_);
     arrived_.emplace_back(newest_, std::move(http));
-    open_.emplace_hint(
-        open_.end(), newest_,
-        request{std::move(what), wants_answer, deadline, std::move(then), std::move(key), types});
+    const bool is_request = wants_answer && !is_plain_send && what.delay == interval{0};
+    open_.emplace_hint(open_.end(), newest_,
+                       request{std::move(what), wants_answer, is_request, deadline, std::move(then),
+                               std::move(key), types});
   }
 
   [[nodiscard]] instant step(instant now) {
@@ -114,6 +116,7 @@ private:
   struct request {
     letter what;
     bool wants_answer = false;
+    bool is_request = false; ///< its caller waits for the handler
     instant deadline;
     taker then;
     std::string key;
@@ -141,9 +144,8 @@ private:
       if (!open_.contains(number)) // a callback has added it, and it has expired in that step
         continue;
       auto& one = open_.at(number);
-      const bool is_request = one.wants_answer && one.what.delay == interval{0};
-      one.is_held
-          = !windows_.add(one.what.to, number, {is_request, now_, one.deadline, std::move(http)});
+      one.is_held = !windows_.add(one.what.to, number,
+                                  {one.is_request, now_, one.deadline, std::move(http)});
       if (!one.is_held)
         unsent_.insert(unsent_.end(), number);
     }
@@ -286,7 +288,7 @@ private:
 
   void time_out(ticket number) {
     const auto& one = open_.at(number);
-    if (one.is_held && one.key.empty() && one.wants_answer)
+    if (one.is_held && one.key.empty() && one.is_request)
       return refuse_for_load(number);
     const auto& to = one.what.to;
     end(number,
