@@ -6,6 +6,7 @@
 namespace call_tracker_test {
 
 using namespace understudy;
+using detail::call_source;
 using namespace std::chrono_literals;
 
 namespace {
@@ -19,7 +20,10 @@ struct fixture {
   instant now = start;
 
   void own(std::uint64_t caller, interval patience = 10s) {
-    it.take({.caller = {caller}, .body = command{}, .deadline = now + patience, .own = true});
+    it.take({.from = call_source::own(),
+             .caller = {caller},
+             .body = command{},
+             .deadline = now + patience});
   }
 
   /// Sends all ready calls to `to`.
@@ -34,6 +38,12 @@ struct fixture {
   void pass(interval time) {
     now += time;
     it.look_at_due(now, [&](const call& c) { silent.push_back(c.at); });
+  }
+
+  [[nodiscard]] bool asks_for_session() const {
+    auto copy = it;
+    copy.want_session(now);
+    return copy.size() > it.size();
   }
 
   std::vector<ended_call> ended() { return std::exchange(it.ended(), {}); }
@@ -207,7 +217,7 @@ TEST_CASE("with no session and nobody to send to, what waits does not grow beyon
     d.pass(10ms);
     CHECK(d.ended().size() == 10);
   }
-  CHECK(!d.it.waits_for_session());
+  CHECK(!d.asks_for_session());
   d.it.window().opened({40});
   CHECK(d.send(a).empty());
 }
@@ -277,7 +287,7 @@ TEST_CASE("C6: a command in doubt at its session's end is settled, and resent if
     d.it.end_attempt(sent[0].id, fail(errc::not_applied), 0ms, d.now);
     d.it.regroup(d.now);
     CHECK(d.ended().empty());
-    CHECK(d.it.waits_for_session());
+    CHECK(d.asks_for_session());
     CHECK(!d.it.window().open());
     d.it.window().opened({60});
     sent = d.send(b);
@@ -303,7 +313,7 @@ TEST_CASE("a command known to be unapplied at its session's end uses the next se
   d.it.regroup(d.now);
   CHECK(d.ended().empty());
   CHECK(!d.it.window().open());
-  CHECK(d.it.waits_for_session());
+  CHECK(d.asks_for_session());
 }
 
 TEST_CASE("C6: after the end of a session, no command passes a predecessor that is in doubt") {
@@ -369,15 +379,15 @@ TEST_CASE("a retry follows the commands that are open or in doubt, but not those
   CHECK(follows == std::vector<std::uint64_t>{1, 2, 5, 0}); // the last request settles number 4
 }
 
-TEST_CASE("resume_all retries paused calls immediately, and leaves calls in flight alone") {
+TEST_CASE("a new leader gets the paused calls immediately, and the calls in flight stay") {
   fixture d;
   d.it.window().opened({40});
   d.own(1);
   d.it.end_attempt(d.send(a).at(0).id, fail(errc::not_leader), 0ms, d.now);
   CHECK(d.send(b).empty());
-  d.it.resume_all();
+  d.it.meet_leader(false);
   CHECK(d.send(b).size() == 1);
-  d.it.resume_all();
+  d.it.meet_leader(false);
   CHECK_MESSAGE(d.send(b).empty(), "what is under way has not paused");
 }
 
@@ -412,7 +422,7 @@ TEST_CASE("each retry counts with its reason, and only the last error is a refus
   fixture d;
   d.it.take({.body = query{}, .deadline = d.now + 10s});
   d.it.end_attempt(d.send(a).at(0).id, fail(errc::not_leader), 0ms, d.now);
-  d.it.resume_all();
+  d.it.meet_leader(false);
   d.it.lose_attempt(d.send(b).at(0).id);
   d.send(a);
   d.pass(350ms);
@@ -427,9 +437,9 @@ TEST_CASE("each retry counts with its reason, and only the last error is a refus
 
 TEST_CASE("the leader does not count the refusal of a call that another node forwarded") {
   fixture d;
-  d.it.refuse({.origin = a, .last_hop = true}, errc::too_large, "");
+  d.it.refuse({.from = call_source::direct(a, true)}, errc::too_large, "");
   CHECK(d.it.counters().refused.of(errc::too_large) == 0);
-  d.it.refuse({.origin = a}, errc::too_large, "");
+  d.it.refuse({.from = call_source::direct(a, false)}, errc::too_large, "");
   CHECK(d.it.counters().refused.of(errc::too_large) == 1);
 }
 
@@ -438,7 +448,7 @@ TEST_CASE("a call beyond the caller's own limits fails at once, and takes no num
     fixture d{.options = limits};
     d.it.window().opened({40});
     const bytes large{std::string(990, 'x')};
-    d.it.take({.body = command{.body = large}, .deadline = d.now + 1s, .own = true});
+    d.it.take({.from = call_source::own(), .body = command{.body = large}, .deadline = d.now + 1s});
     d.it.take({.body = query{large}, .deadline = d.now + 1s});
     d.own(3);
     const auto ended = d.ended();

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace waiting_line_test {
 
@@ -51,6 +52,26 @@ struct jammed_leader : forwarder_fixture {
     return static_cast<std::size_t>(
         std::ranges::count(told<local_answer>(), errc::overloaded,
                            [](const auto& one) { return code_of(one.result); }));
+  }
+
+  /// Submits calls of route 1 whose callers hang up after `waited`.
+  void abandon(int count, interval waited) {
+    const auto left_after = std::make_shared<std::atomic<interval>>();
+    for (; count > 0; --count)
+      submit("gone", {}, {1, left_after});
+    pass(waited);
+    *left_after = waited;
+    pass(100ms);
+  }
+
+  /// Serves a call of route 1 each 100 ms, so that this becomes the pace of that route.
+  void find_pace() {
+    for (int i = 0; i < 5; ++i)
+      submit("-", {}, {1});
+    for (int i = 0; i < 5; ++i) {
+      pass(100ms);
+      serve(1);
+    }
   }
 
   std::uint64_t calls = 0;
@@ -116,22 +137,64 @@ TEST_CASE("a route that fills the node leaves space to other routes and to C++ c
   CHECK(d.refusals() == 0);
 }
 
-TEST_CASE(
-    "while callers hang up, the newest call is served, until a patient one has outlasted them") {
+TEST_CASE("the calls of callers who hang up are dropped, and the others keep their order") {
   jammed_leader d;
-  const auto has_left = std::make_shared<std::atomic<bool>>();
-  d.submit("x", {}, {1});
-  d.submit("gone", {}, {1, has_left});
-  d.pass(500ms);
-  for (const auto* name : {"P", "1", "2", "3"})
+  d.abandon(20, 2s);
+  CHECK(d.refusals() == 20);
+  for (const auto* name : {"1", "2", "3", "4"})
     d.submit(name, {}, {1});
-  CHECK(d.serve(1) == "-");
-  *has_left = true;
-  d.pass(100ms);
-  CHECK(d.refusals() == 1);
-  CHECK(d.serve(2) == "x3");
-  d.pass(600ms);
-  CHECK(d.serve(3) == "2P1");
+  CHECK(d.serve(5) == "-1234");
+}
+
+TEST_CASE("while many callers of a route hang up, its calls with a longer wait are refused") {
+  jammed_leader d;
+  d.find_pace();
+  auto waited = interval{2s};
+  auto pause = interval{0};
+  detail::http_caller from{1};
+  auto lane = call_lane::plain;
+  std::size_t refused = 0;
+  SUBCASE("those that would need over seven eighths of that time") {
+    refused = 16;
+  }
+  SUBCASE("but no work that ends work") {
+    lane = call_lane::leases;
+  }
+  SUBCASE("but none of another route") {
+    from.route = 2;
+  }
+  SUBCASE("but none after early hang-ups") {
+    waited = 900ms;
+  }
+  SUBCASE("but none 5 s later") {
+    pause = 5s;
+  }
+  d.abandon(10, waited);
+  REQUIRE(d.refusals() == 10);
+  d.pass(pause);
+  for (int i = 0; i < 30; ++i)
+    d.submit("n", lane, from);
+  CHECK(d.refusals() == refused);
+}
+
+TEST_CASE("callers who hang up during their queries limit the wait of the next ones") {
+  forwarder_fixture d;
+  d.leads();
+  const auto left_after = std::make_shared<std::atomic<interval>>();
+  const auto ask = [&](std::uint64_t id) {
+    d.notice(local_call{
+        .id = {id}, .body = query{.consistency = consistency::local}, .http = {1, left_after}});
+    return d.told<ask_replica>().at(0);
+  };
+  std::vector<ticket> open;
+  for (std::uint64_t id = 1; id <= 8; ++id)
+    open.push_back(ask(id).id);
+  CHECK(ask(9).http.wait_max == interval::max());
+  d.pass(2s);
+  *left_after = 2s;
+  for (const auto id : open)
+    d.notice(replica_answer{id, bytes{}});
+  CHECK(ask(10).http.wait_max == 1'750ms);
 }
 
 TEST_CASE("a peer is told to stay only while commands advance") {

@@ -7,6 +7,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <support/certificates.hpp>
+#include <support/eventually.hpp>
 #include <support/scratch.hpp>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -300,6 +301,7 @@ struct busy_server {
           if (asked.path != "/slow" || released)
             return reply({.type = "text/plain", .body = asked.path});
           waiting.push_back(reply);
+          newest_left_after = asked.left_after;
           ++open;
           open.notify_all();
         },
@@ -349,6 +351,7 @@ struct busy_server {
   http_counters counters;
   std::atomic<int> open = 0;
   std::atomic<bool> troubled = false;
+  understudy::detail::hang_up_flag newest_left_after;
   bool released = false; // only the loop uses this and the next two fields
   std::vector<http_reply> waiting;
   std::vector<std::string> troubles;
@@ -369,6 +372,21 @@ TEST_CASE("hundreds of open requests need no further thread, and all receive the
   busy.release();
   for (auto& caller : busy.callers)
     CHECK(caller.hear().ends_with("/slow"));
+}
+
+TEST_CASE("the server reports for how long a caller has waited before it hung up") {
+  busy_server busy{{}};
+  const auto began = std::chrono::steady_clock::now();
+  busy.add_callers(1);
+  const auto asked = std::chrono::steady_clock::now();
+  const auto left_after = busy.newest_left_after;
+  REQUIRE(
+      test_support::eventually([&] { return std::chrono::steady_clock::now() > asked + 600ms; }));
+  CHECK(left_after->load() == 0s);
+  busy.callers.clear();
+  REQUIRE(test_support::eventually([&] { return left_after->load() > 0s; }));
+  CHECK(left_after->load() >= 600ms);
+  CHECK(left_after->load() <= std::chrono::steady_clock::now() - began);
 }
 
 TEST_CASE("a full server answers a supervisor, and refuses, counts and logs other requests") {

@@ -3,7 +3,9 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <atomic>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -14,14 +16,14 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// The body of a query is its type. A query `S` takes 20 ms, and any other a microsecond.
+/// The body of a query is its type.
 struct fixture {
   fixture() {
     line.use_clock([this] { return now; });
   }
 
   void run(const ask_replica& query) {
-    now += query.body.text() == "S" ? 20'000us : 1us;
+    now += costs.at(std::string{query.body.text()});
     ran += query.body.text();
     last = query.id;
   }
@@ -43,6 +45,21 @@ struct fixture {
     return std::exchange(ran, {});
   }
 
+  /// Offers a lookup in each `gap` for 20 s, and calls `other_work()` before each batch.
+  void look_up_beside(interval gap, const auto& other_work) {
+    for (const auto began = now; now < began + 20s;) {
+      other_work();
+      const auto due = (now - began) / gap;
+      ask("l", static_cast<int>(due - std::exchange(lookups, due)), 5s);
+      longest_line = std::max(longest_line, line.size());
+      all_ran += settle();
+    }
+  }
+
+  std::map<std::string, interval> costs{{"c", 1us}, {"l", 1ms}, {"S", 20ms}, {"R", 200ms}};
+  std::int64_t lookups = 0;
+  std::size_t longest_line = 0;
+  std::string all_ran;
   detail::query_line line;
   instant now{1h};
   outbox out;
@@ -98,16 +115,68 @@ TEST_CASE_FIXTURE(fixture, "one pause of the replica refuses no query") {
   CHECK(refused == 0);
 }
 
-TEST_CASE_FIXTURE(fixture, "no query runs for a caller who has left, and the newest is next") {
-  const auto has_left = std::make_shared<std::atomic<bool>>();
-  ask("S", 10, 1h, {1, has_left});
-  now += 2s;
+TEST_CASE("lookups get their time beside callers who repeat a slow report") {
+  for (const auto callers : {1, 30}) {
+    CAPTURE(callers);
+    fixture d;
+    std::int64_t reports = 0;
+    d.look_up_beside(5ms, [&] {
+      for (; reports < std::ranges::count(d.all_ran, 'R') + callers; ++reports)
+        d.ask("R", 1);
+    });
+    CHECK(d.refused == 0);
+    CHECK(d.longest_line < 150);
+    CHECK(reports >= 75);
+  }
+}
+
+TEST_CASE("lookups get as much time as the entries beside them") {
+  for (const interval batch : {5ms, 75ms, 900ms}) {
+    CAPTURE(batch.count());
+    fixture d;
+    d.look_up_beside(2'500us, [&] { d.now += batch; });
+    CHECK(d.refused == 0);
+    CHECK(d.longest_line <= static_cast<std::size_t>(20 + 2 * batch / 1ms));
+  }
+}
+
+TEST_CASE_FIXTURE(fixture, "neither an idle time nor a stall lets queries block the entries") {
+  now += 1h;
+  ask("l", 9'000);
+  CHECK(settle().size() == 10);
+  now += 1min;
+  CHECK(settle().size() == 1'000);
+  CHECK(settle().size() == 10);
+}
+
+TEST_CASE_FIXTURE(fixture, "a type saves no time while it is idle") {
+  ask("S", 600);
+  for (int i = 0; i < 100; ++i)
+    static_cast<void>(settle());
+  ask("l", 1'000);
+  for (int i = 0; i < 5; ++i)
+    all_ran += settle();
+  CHECK(all_ran.find('S') != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(fixture, "no query runs for a caller who has left, and the oldest is next") {
+  const auto left_after = std::make_shared<std::atomic<interval>>();
+  ask("S", 10, 1h, {1, left_after});
   ask("S", 10);
-  *has_left = true;
+  *left_after = 2s;
   static_cast<void>(settle());
   CHECK(refused == 9);
   static_cast<void>(settle());
-  CHECK(last == ticket{20});
+  CHECK(last == ticket{11});
+}
+
+TEST_CASE_FIXTURE(fixture, "a query that would wait longer than its limit is refused at once") {
+  ask("S", 20);
+  for (int i = 0; i < 5; ++i)
+    static_cast<void>(settle());
+  ask("S", 100, 1h, {.route = 1, .wait_max = 1s});
+  static_cast<void>(settle());
+  CHECK(refused == 65);
 }
 
 } // namespace query_line_test

@@ -145,14 +145,41 @@ TEST_CASE_FIXTURE(hot_name, "the repetition of an accepted key gets its reply in
 }
 
 TEST_CASE_FIXTURE(hot_name, "an actor works for no waiting caller who has hung up") {
-  const auto has_left = std::make_shared<std::atomic<bool>>();
+  const auto left_after = std::make_shared<std::atomic<interval>>();
   for (int i = 0; i < 1'000; ++i)
-    send(true, {}, {1, has_left});
+    send(true, {}, {1, left_after});
   work(1s);
-  *has_left = true;
+  *left_after = 1s;
   work(3s);
   CHECK(bodies.size() < 100);
   CHECK(results.size() == 1'000);
+}
+
+TEST_CASE_FIXTURE(hot_name,
+                  "while many callers of a name hang up, a long wait is refused at once") {
+  const auto left_after = std::make_shared<std::atomic<interval>>();
+  for (int i = 0; i < 400; ++i)
+    send(true, {}, {1, left_after});
+  work(2s);
+  *left_after = 2s;
+  work(200ms);
+  counts.clear();
+  for (int i = 0; i < 200; ++i)
+    send(true, {}, {1});
+  run();
+  const auto refused = counts[errc::overloaded];
+  CHECK(refused > 125);
+  CHECK(refused < 160);
+
+  for (int i = 0; i < 250; ++i)
+    send(); // in C++
+  work(5s);
+  for (int i = 0; i < 200; ++i)
+    send(true, {}, {1});
+  work(7s);
+  CHECK(counts[errc::overloaded] == refused);
+  CHECK(std::ssize(results) == sent);
+  CHECK(std::ranges::is_sorted(bodies, {}, [](const auto& body) { return std::stoi(body); }));
 }
 
 } // namespace mailboxes_burst_test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/testing/sweeps/random_burst.hpp>
 #include <understudy/testing/sweeps/random_storm.hpp>
+#include <understudy/testing/sweeps/random_upset.hpp>
 
 #include <doctest/doctest.h>
 
@@ -11,6 +12,8 @@ using namespace std::chrono_literals;
 using testing::tally;
 using testing::detail::burst_plan;
 using testing::detail::burst_run;
+using testing::detail::upset_plan;
+using testing::detail::upset_run;
 
 TEST_CASE("F1 to F6: a burst gets the capacity at each entrance, whatever the bottleneck is") {
   for (std::uint64_t seed = 0; seed < 15; ++seed) {
@@ -30,15 +33,48 @@ TEST_CASE("F1 to F6: a burst gets the capacity at each entrance, whatever the bo
 TEST_CASE(
     "F1 to F6: sessions, readers and callers who hang up overload the leader or the followers") {
   using enum burst_plan::crowd;
-  for (const auto callers : {sessions, readers, impatient})
+  for (const auto callers : {sessions, readers, patient})
     for (const auto at : {burst_plan::entrance::leader, burst_plan::entrance::followers}) {
       CAPTURE(callers);
       CAPTURE(at);
       const burst_plan plan{.at = at,
                             .callers = callers,
                             .caller_count = 600,
-                            .capacity = callers == readers ? 50U : 200U};
+                            .capacity = callers == readers ? 50U : 200U,
+                            .patience = callers == patient ? 1s : 0s};
       CHECK_NOTHROW(burst_run{plan}.execute());
+    }
+}
+
+TEST_CASE("F6: most calls reach callers who wait for 2 s, even if the line is hardly longer") {
+  using enum burst_plan::crowd;
+  for (const auto callers : {patient, readers})
+    for (const std::size_t count : {220, 600}) {
+      CAPTURE(callers);
+      CAPTURE(count);
+      const burst_plan plan{.at = burst_plan::entrance::leader,
+                            .callers = callers,
+                            .caller_count = count,
+                            .value_bytes = 5'000,
+                            .deadline = 20s,
+                            .patience = 2s};
+      CHECK_NOTHROW(burst_run{plan}.execute());
+    }
+}
+
+TEST_CASE("F7: workers with a timeout of 3 s recover from each disturbance") {
+  using enum upset_plan::upset;
+  for (const auto callers : {burst_plan::crowd::patient, burst_plan::crowd::readers})
+    for (const auto what : {stall, burst, election, hang_ups}) {
+      CAPTURE(callers);
+      CAPTURE(what);
+      const burst_plan load{.at = burst_plan::entrance::leader,
+                            .callers = callers,
+                            .caller_count = 160,
+                            .value_bytes = 5'000,
+                            .deadline = 10s,
+                            .patience = 3s};
+      CHECK_NOTHROW(upset_run{{load, what}}.execute());
     }
 }
 

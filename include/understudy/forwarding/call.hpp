@@ -8,6 +8,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/flow_window.hpp>
+#include <understudy/forwarding/call_source.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -32,8 +33,8 @@ enum class call_phase : std::uint8_t {
 
 /// An open request. call_rules.hpp has the legal combinations of its fields.
 struct call {
-  member_id origin = {}; ///< the peer that sent the request; none: this process
-  ticket caller = {};    ///< the origin's ticket for the request
+  detail::call_source from = {};
+  ticket caller = {}; ///< the source's ticket for the request
   request_body body = {};
   instant deadline = {};
   instant due = {};             ///< time of the next check, at most the deadline
@@ -43,10 +44,6 @@ struct call {
   std::uint32_t attempts = 0;   ///< consecutive attempts at the same node
   std::uint32_t misses = 0;     ///< nodes that were silent or lacked the entries for this query
   call_phase phase = call_phase::held;
-  bool last_hop = false; ///< forwarded by another node, so it is never forwarded again (C5)
-  bool relayed = false;  ///< made by a member that cannot reach the leader
-  bool own = false;      ///< a command whose session and number this component assigns
-  bool internal = false; ///< made by this component itself, so it has no caller
   bool doubtful = false; ///< an earlier attempt has an unknown outcome, and may have been applied
   bool settling = false; ///< attempts send a `settle` request instead of the command
   bool offline = false;  ///< accepted without a known leader, and kept until there is a leader

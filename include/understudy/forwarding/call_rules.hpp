@@ -45,13 +45,12 @@ inline void enter(call& c, call_phase next) {
   const auto* written = std::get_if<command>(&c.body);
   const bool is_query = !is_write(c.body);
   const bool has_number = written && written->session;
-  if (c.origin && (c.own || c.internal || c.offline || c.http || c.lane != call_lane::plain))
+  if (c.from.peer() && (c.offline || c.http || c.lane != call_lane::plain))
     return "a peer's call has no flag of this process";
-  if (!c.origin && (c.last_hop || c.relayed))
-    return "only a peer's call is forwarded or relayed";
-  if (((c.own || c.offline) && !written) || (c.internal && (written || is_query)))
+  if (((c.from.is_own() || c.offline) && !written)
+      || (c.from.is_internal() && (written || is_query)))
     return "an own or offline call is a command, and an internal call concerns a session";
-  if ((c.crowded || c.settling || c.phase == parked) && !c.own)
+  if ((c.crowded || c.settling || c.phase == parked) && !c.from.is_own())
     return "only an own command is crowded, settled or parked";
   if ((c.doubtful && is_query) || (c.reads_here && !is_query) || (c.settling && !c.doubtful))
     return "only a write is in doubt, only such a write is settled, and only a query reads here";
@@ -59,9 +58,10 @@ inline void enter(call& c, call_phase next) {
     return "a write goes to the log, and a query to the replica";
   if (c.phase == waiting && (!written || c.doubtful || c.flight.bytes > 0))
     return "only a command without an effect or a share of the window waits in the line";
-  if (c.own && has_number == (c.phase == waiting))
+  if (c.from.is_own() && has_number == (c.phase == waiting))
     return "an own command has a number exactly if it has left the line";
-  if ((c.phase == sent && !c.at) || (c.last_hop && (c.phase == sent || c.phase == paused)))
+  if ((c.phase == sent && !c.at)
+      || (c.from.is_last_hop() && (c.phase == sent || c.phase == paused)))
     return "a sent call has a target, and a forwarded call has one attempt at this node";
   return c.due > c.deadline ? "a call is due by its deadline" : nullptr;
 }

@@ -8,7 +8,7 @@
 /// deadline. It reports "not applied" only if that is certain (C4). Its owner chooses the node to
 /// which a call is sent.
 ///
-/// A command first waits in a line, until `command_flow` has space for it. An own command gets its
+/// A command first waits in a line, until `flow_control` has space for it. An own command gets its
 /// number only then, so a refusal in the line leaves no gap.
 ///
 /// The leader takes own commands only in their order (raft/command_order.hpp). So one failed
@@ -19,13 +19,12 @@
 
 #include <understudy/forwarding/call_rules.hpp>
 #include <understudy/forwarding/call_table.hpp>
-#include <understudy/forwarding/command_flow.hpp>
 #include <understudy/forwarding/counters.hpp>
+#include <understudy/forwarding/flow_control.hpp>
 #include <understudy/forwarding/options.hpp>
 #include <understudy/forwarding/own_session.hpp>
 #include <understudy/forwarding/reply_progress.hpp>
 #include <understudy/forwarding/retry_rule.hpp>
-#include <understudy/forwarding/waiting_line.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -42,7 +41,7 @@ class call_tracker {
 public:
   call_tracker(const call_options& options, interval first_attempt, std::uint64_t random)
       : options_{options}, first_attempt_{first_attempt}, calls_{random},
-        flow_{first_attempt, options.queue_bytes_max - options.queue_bytes_max / 4} {}
+        flow_{options, first_attempt} {}
 
   // -- new calls ---------------------------------------------------------------------------------
 
@@ -52,46 +51,44 @@ public:
     if (weight_of(c.body) > detail::message_space(options_))
       return refuse_size(c, "body_bytes_max", options_.body_bytes_max);
     const bool is_command = std::holds_alternative<command>(c.body);
-    if (c.http && is_command && !detail::goes_first(c.lane) && is_nearly_full()
-        && line_.size_like(c) > std::max(line_.size() / minor_route, minor_route))
-      return refuse(c, errc::overloaded, "too many calls of this route wait at this node");
+    if (const auto* why = is_command ? flow_.obstacle_to(c, calls_) : nullptr)
+      return refuse(c, errc::overloaded, why);
     const auto id = admit(std::move(c));
     if (!id)
       return;
     auto& added = *find(id);
     if (!is_command)
       return queue(id);
-    if (line_.size() == 0 && flow_.has_space() && (!added.own || can_number()))
-      return launch(id, added);
-    detail::enter(added, call_phase::waiting);
-    line_.push_back(id, added);
-    if (added.origin) // the refusal must arrive before the sender gives up
-      calls_.schedule(added, added.deadline - (added.deadline - added.taken_at) / 4);
+    if (flow_.lets_pass() && (!added.from.is_own() || can_number()))
+      return launch(id);
+    line_up(id, false);
   }
 
-  /// Returns true if `admit` would add `c`. A burst of this process must not shut others out. So
-  /// peers may exceed `bytes_max` by half, and hosts and leases `calls_max` too.
+  /// Adds a request of this component itself.
+  void take_internal(request_body body, instant now) {
+    take({.from = detail::call_source::internal(),
+          .body = std::move(body),
+          .deadline = now + options_.deadline_default});
+  }
+
+  /// Returns true if `admit` would add `c`.
   [[nodiscard]] bool has_space_for(const call& c) const {
-    const bool is_vital = c.lane != detail::call_lane::plain;
-    const auto reserve = c.origin || is_vital ? options_.bytes_max / 2 : 0;
-    return calls_.size() - session_.gaps_open()
-               < options_.calls_max + (is_vital ? options_.calls_max / 2 : 0)
-           && calls_.bytes() - std::min(reserve, calls_.bytes()) + weight_of(c.body)
-                  <= options_.bytes_max;
+    return flow_.has_space_for(c, calls_.size() - session_.gaps_open(), calls_.bytes());
   }
 
   /// Adds a call whose next phase the owner sets. Returns none if there was no space for it.
   [[nodiscard]] ticket admit(call&& c) {
     c.weight_bytes = weight_of(c.body);
-    if (!has_space_for(c) && !c.internal) {
+    if (!has_space_for(c) && !c.from.is_internal()) {
       if (c.weight_bytes > options_.bytes_max)
         refuse_size(c, "bytes_max", options_.bytes_max);
       else
         refuse(c, errc::overloaded, "too many open calls: calls_max or bytes_max is reached");
       return {};
     }
-    own_open_ += c.own && !c.http ? 1 : 0;
-    internal_open_ += c.internal ? 1 : 0;
+    flow_.limit_wait(c);
+    own_open_ += c.from.is_own() && !c.http ? 1 : 0;
+    internal_open_ += c.from.is_internal() ? 1 : 0;
     return calls_.add(std::move(c));
   }
 
@@ -99,8 +96,8 @@ public:
   void refuse(const call& c, errc code, std::string detail, member_id leader = {}) {
     count_refused(c, code);
     const auto retry_after = code == errc::overloaded ? options_.retry_after : interval{0};
-    ended_.push_back(
-        {c.origin, c.caller, fail(code, std::move(detail), leader), retry_after, false, false});
+    ended_.push_back({c.from.peer(), c.caller, fail(code, std::move(detail), leader), retry_after,
+                      false, false});
   }
 
   /// Returns the deadline for the timeout `wanted`, limited to `deadline_max`.
@@ -122,15 +119,8 @@ public:
   [[nodiscard]] call_counters& counters() { return counters_; }
   [[nodiscard]] call_window& window() { return session_.numbers; }
   [[nodiscard]] const call_window& window() const { return session_.numbers; }
-  [[nodiscard]] bool waits_for_session() const { return line_.has_own(); }
-  [[nodiscard]] detail::command_flow& flow() { return flow_; }
   [[nodiscard]] bool anything_held() const { return !held_.empty(); }
-
-  /// Returns true if the open calls use three quarters of `calls_max` or of `bytes_max`.
-  [[nodiscard]] bool is_nearly_full() const {
-    return calls_.size() >= options_.calls_max - options_.calls_max / 4
-           || calls_.bytes() >= options_.bytes_max - options_.bytes_max / 4;
-  }
+  [[nodiscard]] bool is_nearly_full() const { return flow_.is_nearly_full(calls_); }
 
   /// Returns the space if at most `own_max` own commands may be open. One slot is left for the
   /// request that opens a session. The size of further calls is unknown, so they get half of
@@ -154,14 +144,14 @@ public:
     std::size_t own = 0, waiting = 0, flying = 0, parked = 0;
     static_cast<void>(calls_.select([&](const call& c) {
       broken = broken ? broken : detail::broken_rule(c);
-      own += c.own && !c.http ? 1 : 0;
+      own += c.from.is_own() && !c.http ? 1 : 0;
       waiting += c.phase == call_phase::waiting ? 1 : 0;
       flying += c.flight.bytes > 0 ? 1 : 0;
       parked += c.phase == call_phase::parked ? 1 : 0;
       return false;
     }));
-    const bool are_counted = own == own_open_ && waiting <= line_.size()
-                             && flying == flow_.open_in_flight() && (parked == 0 || regroups_);
+    const bool are_counted
+        = own == own_open_ && flow_.counts(waiting, flying) && (parked == 0 || regroups_);
     return broken || are_counted ? broken : "each call is in the queue or the count of its phase";
   }
 
@@ -188,7 +178,7 @@ public:
 
   /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
-    if (auto asked = line_.has_own() ? session_.opening() : std::nullopt)
+    if (auto asked = flow_.has_own() ? session_.opening() : std::nullopt)
       take_internal(std::move(*asked), now);
   }
 
@@ -205,33 +195,10 @@ public:
   /// which the session may have `limit` open.
   void number_waiting(std::uint32_t limit, instant now = {}) {
     numbers_max_ = limit;
-    if (flow_.has_missed(now))
-      refuse_late_retries(now);
-    flow_.begin_pass(now);
-    const bool have_waited = is_full_ && (flow_.advances(now) || flow_.has_missed(now));
-    if (is_full_ && now >= next_sweep_)
-      refuse_abandoned(now);
-    line_.serve(
-        flow_, now, [this] { return can_number(); },
-        [&](ticket id) {
-          auto* c = find(id);
-          if (c && have_waited && c->taken_at < now && flow_.is_too_late(*c, now))
-            crowd_out(id);
-          else if (c)
-            launch(id, *c);
-          return find(id) != nullptr;
-        });
-    flow_.end_pass(now);
-    is_full_ = line_.is_jammed() || (line_.has_own() && window().full(limit));
-    counters_.waiting = line_.size();
-    counters_.flight_bytes = flow_.window().used().bytes;
-    counters_.flight_time = flow_.window().latency();
-  }
-
-  /// Fails all commands that wait for a session or a number.
-  void fail_waiting(const failure& why) {
-    for (const auto id : line_.extract([this](ticket one) { return find(one) && find(one)->own; }))
-      close(id, tl::unexpected{why});
+    flow_.serve(
+        calls_, held_, now, [this] { return can_number(); }, [this](ticket id) { launch(id); },
+        [this](ticket id, failure why) { shed(id, std::move(why)); });
+    flow_.end_pass(window().full(limit), counters_);
   }
 
   /// Calls `send(ticket, call&)` for each held call, oldest first. A call stays held unless `send`
@@ -252,7 +219,7 @@ public:
     if (auto* written = std::get_if<command>(&c.body)) {
       if (c.settling)
         return settle{written->session, written->number};
-      if (c.own)
+      if (c.from.is_own())
         window().refresh(*written);
     }
     return c.body;
@@ -260,7 +227,7 @@ public:
 
   /// Returns `request::follows` for the call's next attempt.
   [[nodiscard]] request_number follows(const call& c) const {
-    return c.own ? window().follows(std::get<command>(c.body)) : c.follows;
+    return c.from.is_own() ? window().follows(std::get<command>(c.body)) : c.follows;
   }
 
   /// Begins an attempt at another node. Returns the request to send.
@@ -277,9 +244,9 @@ public:
     c.sent_at = now;
     detail::enter(c, call_phase::sent);
     calls_.schedule(c, std::min(c.deadline, now + time_left + options_.answer_grace));
-    c.may_queue = c.flight.bytes > 0 && flow_.is_loaded();
+    c.may_queue = flow_.may_queue(c);
     return {fresh, next_body(c),
-            c.may_queue ? std::min(c.deadline - now, std::max(time_left, flow_.attempt_max()))
+            c.may_queue ? std::min(c.deadline - now, std::max(time_left, attempt_max()))
                         : time_left,
             follows(c)};
   }
@@ -295,21 +262,19 @@ public:
     if (result)
       progress_.came(*c, now);
     if (is_burst || (c->flight.bytes > 0 && was_served(result)))
-      flow_.note_advance(now);
-    if (is_burst)
-      flow_.note_miss(now);
-    if (result || c->last_hop)
+      flow_.note_advance(now, is_burst);
+    if (result || c->from.is_last_hop())
       return close(id, std::move(result), retry_after);
     const auto code = result.error().code;
     const auto step = step_after(*c, code);
     c->doubtful
         = c->doubtful || (meaning_of(code) == attempt_meaning::unknown && is_write(c->body));
-    if (c->own && code == errc::session_unknown)
+    if (c->from.is_own() && code == errc::session_unknown)
       lose_session(command_of(id).session);
     if (step != next_step::answer && step != next_step::give_up)
       note_retry(*c, is_burst ? detail::crowded_out() : result.error(), now);
-    if (is_burst && c->origin && !c->doubtful) // the owner of the session keeps the order
-      return crowd_out(id);
+    if (is_burst && c->from.peer() && !c->doubtful) // the owner of the session keeps the order
+      return shed(id, detail::crowded_out(errc::busy));
     switch (step) {
     case next_step::answer:
       if (c->refusal && code == errc::not_applied)
@@ -341,7 +306,7 @@ public:
   /// Takes the reply to an abandoned attempt. The next attempt may wait behind more of those.
   void note_late(const answer& what, instant now) {
     if (what.result && what.result->copies > 0) // only a write has copies
-      flow_.note_advance(now);
+      flow_.note_advance(now, false);
   }
 
   /// Ends an attempt that will get no reply. The call may have been applied, and is tried again.
@@ -350,7 +315,7 @@ public:
     if (!c)
       return flow_.end_expired(id, false);
     c->doubtful = in_doubt(*c);
-    if (c->last_hop)
+    if (c->from.is_last_hop())
       return close(id, c->doubtful ? fail(errc::outcome_unknown, "the leader lost its leadership")
                                    : fail(errc::not_leader));
     counters_.retried.add(why);
@@ -383,16 +348,23 @@ public:
       hold(id);
   }
 
-  /// Retries all paused calls immediately, for example because the leader has changed.
-  void resume_all() {
+  /// Retries all paused calls at a new leader, which is this node if it `leads`.
+  void meet_leader(bool leads) {
+    flow_.restart(leads);
     for (const auto id : calls_.select([](const call& c) { return c.phase == call_phase::paused; }))
       hold(id);
   }
 
+  void slow_down(bool slows) { flow_.slow_down(slows); }
+
+  /// Frees the space of a command that causes no work.
+  void end_flight(call& c) { flow_.end_flight(c, false); }
+
   /// Fails the held calls that must not be forwarded again, after this node has lost leadership.
   void refuse_last_hops(member_id leader) {
     const auto is_unsent = [](const call& c) {
-      return c.last_hop && (c.phase == call_phase::held || c.phase == call_phase::waiting);
+      return c.from.is_last_hop()
+             && (c.phase == call_phase::held || c.phase == call_phase::waiting);
     };
     for (const auto id : calls_.select(is_unsent))
       close(id, fail(errc::not_leader, {}, leader));
@@ -419,16 +391,10 @@ public:
           continue;
         }
         silent(*c);
-        own_is_lost = own_is_lost || (c->own && now < c->deadline);
+        own_is_lost = own_is_lost || (c->from.is_own() && now < c->deadline);
       }
-      if (is_full_ && now >= c->deadline && in_doubt(*c)) // else all its successors may do so too
-        flow_.note_miss(now);
-      if (c->phase == call_phase::proposed)
-        flow_.outlive(id, *c);
-      if (c->phase == call_phase::waiting && c->origin)
-        turn_away(id, has_leader, now);
-      else if (c->phase == call_phase::waiting && is_full_ && flow_.advances(now))
-        crowd_out(id);
+      if (auto why = flow_.on_due(id, *c, has_leader, now))
+        shed(id, std::move(*why));
       else if (now >= c->deadline)
         close(id, tl::unexpected{why_expired(*c, now)});
       else if (c->phase == call_phase::sent)
@@ -437,8 +403,8 @@ public:
         hold(id);
     }
     if (own_is_lost) // a retry would otherwise wait for the timeout of each later command
-      for (const auto id :
-           calls_.select([](const call& c) { return c.own && c.phase == call_phase::sent; }))
+      for (const auto id : calls_.select(
+               [](const call& c) { return c.from.is_own() && c.phase == call_phase::sent; }))
         lose_attempt(id, errc::timed_out);
     if (due.empty())
       return;
@@ -448,8 +414,9 @@ public:
 
   /// Returns the time for the next `look_at_due`, or none without open calls.
   [[nodiscard]] std::optional<instant> next_due(instant now) const {
-    const auto due = line_.is_jammed() && flow_.has_space() ? now : calls_.next_due();
-    return due ? std::optional{std::max(*due, now + look_pause)} : std::nullopt;
+    const auto due = calls_.next_due();
+    return due ? std::optional{std::max(std::min(*due, flow_.next_due(now)), now + look_pause)}
+               : std::nullopt;
   }
 
   // -- closing -----------------------------------------------------------------------------------
@@ -457,12 +424,12 @@ public:
   /// Closes a call, and queues the result for its caller.
   void close(ticket id, expected<reply>&& result, interval retry_after = interval{0}) {
     auto c = calls_.remove(id);
-    flow_.end(c, was_served(result));
-    if (c.own) {
+    flow_.close(c, was_served(result));
+    if (c.from.is_own()) {
       own_open_ -= c.http ? 0 : 1;
       session_.close(std::get<command>(c.body), result ? errc::none : result.error().code);
     }
-    if (c.internal) {
+    if (c.from.is_internal()) {
       --internal_open_;
       return end_internal(c, result);
     }
@@ -472,7 +439,7 @@ public:
         && retry_after == interval{0})
       retry_after = options_.retry_after;
     ended_.push_back(
-        {c.origin, c.caller, std::move(result), retry_after, c.reconciling, c.settling});
+        {c.from.peer(), c.caller, std::move(result), retry_after, c.reconciling, c.settling});
   }
 
   /// Closes every call: with `why`, or as `outcome_unknown` if it may have been applied.
@@ -492,35 +459,23 @@ private:
   /// Minimum time between two passes over the due calls, so that each pass handles many.
   static constexpr interval look_pause = std::chrono::milliseconds{1};
 
-  /// Minimum time between two searches for callers that have hung up.
-  static constexpr interval sweep_pause = std::chrono::milliseconds{100};
-
-  /// A nearly full node still takes the calls of a route with this part of the line, or as many
-  /// calls.
-  static constexpr std::size_t minor_route = 8;
-
-  /// Number of times that the time of an attempt doubles, with its repetitions and a full window.
-  static constexpr std::uint32_t doublings_max = 3;
-
-  /// Multiple of the slowest recent reply that an attempt allows. Rounds can grow as fast.
-  static constexpr int slowest_margin = 4;
-
   /// Time after `retry_after` for which a refusal explains why commands expire.
   static constexpr interval obstacle_time = std::chrono::seconds{1};
-
-  /// Time that an attempt allows for each byte, even before any reply has been slow.
-  static constexpr interval byte_time = std::chrono::microseconds{1};
 
   [[nodiscard]] static bool was_served(const expected<reply>& result) {
     return result || result.error().code == errc::rejected;
   }
 
+  [[nodiscard]] interval attempt_max() const {
+    return detail::factors::attempts_max * first_attempt_;
+  }
+
   /// Returns the time of the next attempt, which follows the measured replies. All commands wait
   /// for a lost `open_session`, and its copy is small, so it has a lower limit.
   [[nodiscard]] interval attempt_time(const call& c, instant now) const {
-    const auto doublings = c.attempts + (line_.is_jammed() ? 1 : 0);
-    const auto most = flow_.attempt_max() / (std::holds_alternative<open_session>(c.body) ? 2 : 1);
-    return std::max({first_attempt_ * (1 << std::min(doublings, doublings_max)),
+    using namespace detail::factors;
+    const auto most = attempt_max() / (std::holds_alternative<open_session>(c.body) ? 2 : 1);
+    return std::max({first_attempt_ * (1 << std::min(c.attempts, doublings_max)),
                      std::min(slowest_margin * progress_.slowest(now), most),
                      byte_time * static_cast<std::int64_t>(c.weight_bytes)});
   }
@@ -535,55 +490,32 @@ private:
     return !regroups_ && window().open() && !window().full(numbers_max_);
   }
 
-  void launch(ticket id, call& c) {
-    if (c.own)
+  void line_up(ticket id, bool is_first) {
+    auto& c = *find(id);
+    detail::enter(c, call_phase::waiting);
+    calls_.schedule(c, flow_.line_up(id, c, is_first));
+  }
+
+  void launch(ticket id) {
+    auto& c = *find(id);
+    if (c.from.is_own())
       window().number(std::get<command>(c.body));
     flow_.begin(c);
     calls_.schedule(c, c.deadline);
     queue(id);
   }
 
-  /// Refuses a command for which a burst leaves no time. A peer may have more time, and a host
-  /// would take `overloaded` for the refusal of a gate.
-  void crowd_out(ticket id) {
-    const bool repeats = find(id)->origin || find(id)->lane == detail::call_lane::hosts;
-    close(id, tl::unexpected{detail::crowded_out(repeats ? errc::busy : errc::overloaded)},
-          options_.retry_after);
+  /// Closes a command for a burst. Its pause tells a peer that `busy` comes from a healthy node.
+  void shed(ticket id, failure why) {
+    const auto pause = why.code == errc::busy ? options_.retry_after : interval{0};
+    close(id, tl::unexpected{std::move(why)}, pause);
   }
 
-  /// Ends the wait of a peer's command. `busy` would keep a client at a node that cannot serve it.
-  void turn_away(ticket id, bool has_leader, instant now) {
-    if (!has_leader)
-      close(id, fail(errc::no_leader, "this node has no contact with a leader"));
-    else if (!flow_.advances_for(*find(id), now))
-      close(id, fail(errc::timed_out, "the earlier commands of this node do not advance"));
-    else
-      crowd_out(id);
-  }
-
-  /// Refuses the waiting commands whose callers have hung up. A half-closed connection looks the
-  /// same, so they still get a reply.
-  void refuse_abandoned(instant now) {
-    next_sweep_ = now + sweep_pause;
-    const auto all
-        = calls_.select([](const call& c) { return is_write(c.body) && c.http.has_left(); });
-    for (const auto id : all) {
-      auto& c = *find(id);
-      line_.note_hang_up(c, now);
-      c.http.has_hung_up = nullptr;
-      if (c.phase == call_phase::waiting)
-        close(id, fail(errc::overloaded, "the caller has closed its connection in a burst"));
-    }
-    if (!all.empty())
-      forget_closed();
-  }
-
-  /// Refuses the commands whose next attempt would be too short for the line of the peer.
-  void refuse_late_retries(instant now) {
-    for (const auto id : held_)
-      if (const auto* c = find(id);
-          c && c->at && c->flight.bytes > 0 && !in_doubt(*c) && flow_.is_too_late(*c, now))
-        crowd_out(id);
+  /// Fails all commands that wait for a session or a number.
+  void fail_waiting(const failure& why) {
+    for (const auto id : calls_.select(needs_number))
+      close(id, tl::unexpected{why});
+    flow_.forget_closed(calls_);
   }
 
   void refuse_size(const call& c, const char* limit, std::size_t value) {
@@ -594,7 +526,8 @@ private:
 
   /// Returns true if new commands wait while `c` is repeated.
   [[nodiscard]] static bool blocks_commands(const call& c) {
-    return c.own || (c.internal && std::holds_alternative<open_session>(c.body));
+    return c.from.is_own()
+           || (c.from.is_internal() && std::holds_alternative<open_session>(c.body));
   }
 
   void note_retry(const call& c, const failure& why, instant now) {
@@ -606,8 +539,8 @@ private:
   }
 
   [[nodiscard]] failure why_expired(const call& c, instant now) const {
-    return c.own && now < obstacle_until_ ? detail::explained(at_deadline(c), obstacle_)
-                                          : at_deadline(c);
+    return c.from.is_own() && now < obstacle_until_ ? detail::explained(at_deadline(c), obstacle_)
+                                                    : at_deadline(c);
   }
 
   void settle_gaps(instant now) {
@@ -615,21 +548,19 @@ private:
       take_internal(gap, now);
   }
 
-  void take_internal(request_body body, instant now) {
-    take({.body = std::move(body), .deadline = now + options_.deadline_default, .internal = true});
-  }
-
   /// Returns true if `c` still needs a session and a number from this component.
   [[nodiscard]] static bool needs_number(const call& c) {
-    return c.own && !std::get<command>(c.body).session;
+    return c.from.is_own() && !std::get<command>(c.body).session;
   }
 
-  [[nodiscard]] static bool has_number(const call& c) { return c.own && !needs_number(c); }
+  [[nodiscard]] static bool has_number(const call& c) {
+    return c.from.is_own() && !needs_number(c);
+  }
 
   [[nodiscard]] command& command_of(ticket id) { return std::get<command>(find(id)->body); }
 
   void count_refused(const call& c, errc why) {
-    if (!c.last_hop)
+    if (!c.from.is_last_hop())
       counters_.refused.add(why);
   }
 
@@ -654,7 +585,7 @@ private:
     auto& c = *calls_.find(id);
     detail::enter(c, call_phase::paused);
     calls_.schedule(c, std::min(until, c.deadline));
-    if (c.own)
+    if (c.from.is_own())
       stop_own();
   }
 
@@ -692,10 +623,8 @@ private:
       return close(id, fail(errc::not_applied, "its session has ended after a later command"));
     written.session = {};
     written.number = {};
-    auto& c = *find(id);
-    flow_.end(c, false);
-    detail::enter(c, call_phase::waiting);
-    line_.push_front(id, c);
+    end_flight(*find(id));
+    line_up(id, true);
   }
 
   void end_internal(const call& c, const expected<reply>& result) {
@@ -708,9 +637,8 @@ private:
 
   /// Removes closed calls from the queues, which would otherwise grow while there is no leader.
   void forget_closed() {
-    const auto closed = [&](ticket id) { return !calls_.find(id); };
-    std::erase_if(held_, closed);
-    line_.extract(closed);
+    std::erase_if(held_, [this](ticket id) { return !find(id); });
+    flow_.forget_closed(calls_);
   }
 
   call_options options_;
@@ -718,18 +646,15 @@ private:
   reply_progress progress_;
   call_table calls_;
   detail::own_session session_;
-  detail::command_flow flow_;
-  detail::waiting_line line_;
+  detail::flow_control flow_;
   std::vector<ticket> held_;      ///< to be sent
   std::vector<ticket> sending_;   ///< used only in `each_held`, which reuses its capacity
-  bool is_full_ = false;          ///< the line waits for the commands in flight
   bool regroups_ = false;         ///< own commands wait for `regroup`
   std::uint32_t numbers_max_ = 0; ///< the last `limit` of `number_waiting`
   std::size_t own_open_ = 0;
   std::size_t internal_open_ = 0;
   failure obstacle_ = {}; ///< the newest error that has made own commands wait
   instant obstacle_until_ = {};
-  instant next_sweep_ = {};
   instant next_look_ = {};
   std::uint64_t retries_ = 0;
   call_counters counters_;

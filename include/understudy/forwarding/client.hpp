@@ -68,7 +68,8 @@ public:
     c.deadline = m.deadline == instant{} ? now + options_.calls.deadline_default
                                          : std::min(m.deadline, now + options_.calls.deadline_max);
     const auto* written = std::get_if<command>(&c.body);
-    c.own = written && !written->session;
+    if (written && !written->session)
+      c.from = detail::call_source::own();
     calls_.take(std::move(c));
   }
 
@@ -336,9 +337,7 @@ private:
       return;
     closed_session_ = true;
     if (calls_.window().open())
-      calls_.take({.body = close_session{calls_.window().session()},
-                   .deadline = now + options_.calls.deadline_default,
-                   .internal = true});
+      calls_.take_internal(close_session{calls_.window().session()}, now);
   }
 
   static void hint_at_seeds(failure& why) {

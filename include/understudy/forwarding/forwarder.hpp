@@ -75,13 +75,14 @@ public:
            .lane = m.lane,
            .http = std::move(m.http)};
     const auto* written = std::get_if<command>(&c.body);
-    c.own = written && !written->session;
+    if (written && !written->session)
+      c.from = detail::call_source::own();
     c.offline = written && options_.accept_offline && !finder_.known();
     if (m.deadline == instant{})
       c.deadline = now + (c.offline ? options_.offline_patience : options_.calls.deadline_default);
     else
       c.deadline = std::min(m.deadline, now + options_.calls.deadline_max);
-    c.crowded = c.own && c.lane == detail::call_lane::plain && !c.http
+    c.crowded = c.from.is_own() && c.lane == detail::call_lane::plain && !c.http
                 && calls_.own_open() >= rules_.session_window;
     if (c.crowded && (!options_.wait_for_window || calls_.is_nearly_full()))
       return calls_.refuse(c, errc::overloaded,
@@ -90,13 +91,13 @@ public:
   }
 
   void on(member_id from, requests& m, instant now, outbox& out) {
-    take_all(m.batch, {.origin = from, .last_hop = m.forwarded}, now, out);
+    take_all(m.batch, detail::call_source::direct(from, m.forwarded), now, out);
   }
 
   /// Only members may relay, because their gates have checked the requests.
   void on(member_id from, relayed_requests& m, instant now, outbox& out) {
     if (roster() && find(*roster(), from))
-      take_all(m.batch, {.origin = from, .last_hop = m.forwarded, .relayed = true}, now, out);
+      take_all(m.batch, detail::call_source::relayed(from, m.forwarded), now, out);
   }
 
   void on(member_id from, members_request& m, instant, outbox&) { members_.ask(from, m); }
@@ -141,11 +142,9 @@ public:
       calls_.lose_attempts_at([](member_id) { return true; });
     else if (new_leader && v.leader)
       calls_.lose_attempts_at([&](member_id at) { return at != v.leader; });
-    if (new_leader && v.leader) {
-      calls_.resume_all();
-      calls_.flow().restart(v.leads);
-    }
-    calls_.flow().slow_down(brake_.is_on(v, now));
+    if (new_leader && v.leader)
+      calls_.meet_leader(v.leads);
+    calls_.slow_down(brake_.is_on(v, now));
     copies_.forget_replies(now);
     members_.update(v.committed);
     follow_roster(v.committed);
@@ -342,26 +341,24 @@ private:
     return {};
   }
 
-  /// Takes the requests of a peer. Each call starts as a copy of `blank`.
-  void take_all(std::vector<request>& batch, const call& blank, instant now, outbox& out) {
-    if (batch.empty() || !seen_.first_time(blank.origin, batch.front().id))
+  void take_all(std::vector<request>& batch, detail::call_source from, instant now, outbox& out) {
+    if (batch.empty() || !seen_.first_time(from.peer(), batch.front().id))
       return;
-    for (auto& r : batch) {
-      auto c = blank;
-      c.caller = r.id;
-      c.follows = r.follows;
-      c.body = std::move(r.body);
-      c.deadline = calls_.deadline_for(r.time_left, now);
-      take(std::move(c), now, out);
-    }
+    for (auto& r : batch)
+      take({.from = from,
+            .caller = r.id,
+            .body = std::move(r.body),
+            .deadline = calls_.deadline_for(r.time_left, now),
+            .follows = r.follows},
+           now, out);
   }
 
   void take(call&& c, instant now, outbox& out) {
     c.taken_at = now;
     if (draining_.begun())
       return calls_.refuse(c, copies_of(c) ? errc::outcome_unknown : errc::stopped, "");
-    const bool is_checked = c.relayed && c.last_hop;
-    if (!is_checked && roster() && uses_anothers_session(*roster(), c.origin, c.body))
+    const bool is_checked = c.from.is_relayed() && c.from.is_last_hop();
+    if (!is_checked && roster() && uses_anothers_session(*roster(), c.from.peer(), c.body))
       return refuse_anothers_session(c);
     if (copies_of(c))
       return take_copy(std::move(c));
@@ -371,17 +368,19 @@ private:
       if (auto why = cannot_keep_sessions(); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
     if (const auto* written = std::get_if<command>(&c.body))
-      if (auto why = complaint(*written, c); why.code != errc::none)
+      if (auto why = complaint(*written, c.from); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
     const auto* asked = std::get_if<query>(&c.body);
     calls_.counters().taken
-        += c.last_hop || c.relayed || (asked && wire::is_watch(asked->body)) ? 0 : 1;
+        += c.from.is_last_hop() || c.from.is_relayed() || (asked && wire::is_watch(asked->body))
+               ? 0
+               : 1;
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
-    if (c.last_hop && !view().leads)
+    if (c.from.is_last_hop() && !view().leads)
       return calls_.refuse(c, errc::not_leader, "", view().leader);
     // Without a leader, a long silence would leave the sender in doubt.
-    if (c.origin && !asked && !finder_.known() && !finder_.target(now))
+    if (c.from.peer() && !asked && !finder_.known() && !finder_.target(now))
       c.deadline = std::min(c.deadline, now + options_.suspect_after * 3 / 2);
     offline_waiting_ = offline_waiting_ || c.offline;
     calls_.take(std::move(c));
@@ -389,7 +388,7 @@ private:
 
   /// Returns the copies that wait for an equal command; null if this leader has proposed none.
   [[nodiscard]] std::vector<ticket>* copies_of(const call& c) {
-    const auto* written = c.own ? nullptr : std::get_if<command>(&c.body);
+    const auto* written = c.from.is_own() ? nullptr : std::get_if<command>(&c.body);
     return written ? copies_.waiting_for(*written) : nullptr;
   }
 
@@ -405,14 +404,14 @@ private:
   /// committed, its index may be that of a client's session in the leader's log.
   void refuse_anothers_session(const call& c) {
     const auto& committed = view().committed.content;
-    if (committed && uses_anothers_session(*committed, c.origin, c.body))
+    if (committed && uses_anothers_session(*committed, c.from.peer(), c.body))
       return calls_.refuse(c, errc::session_unknown, "the session belongs to another node");
     calls_.refuse(c, errc::busy, "this node does not know yet whose session this is");
   }
 
   /// Returns why a command cannot be proposed; `errc::none` if it can.
-  [[nodiscard]] failure complaint(const command& c, const call& from) const {
-    if (from.own && membership_.removed())
+  [[nodiscard]] failure complaint(const command& c, detail::call_source from) const {
+    if (from.is_own() && membership_.removed())
       return {errc::removed, "this node has left the roster: restart it to rejoin"};
     if (options_.check)
       if (auto good = options_.check(c.body); !good)
@@ -423,7 +422,7 @@ private:
       return {errc::too_large, "the command has " + std::to_string(c.body.size())
                                    + " bytes, but command_bytes_max is "
                                    + std::to_string(rules_.command_bytes_max)};
-    if (!c.session && !from.own)
+    if (!c.session && !from.is_own())
       return {errc::session_unknown, "the command has no session: open one first"};
     if (c.number - c.answered_below >= rules_.session_window)
       return {errc::overloaded, "the session has too many open requests: session_window is "
@@ -455,8 +454,8 @@ private:
     detail::enter(c, call_phase::asking);
     const auto& asked = std::get<query>(c.body);
     const auto quiet_for = asked.consistency == consistency::session ? asked.age_max : interval{0};
-    out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.origin, quiet_for, c.deadline,
-                         c.http});
+    out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.from.peer(), quiet_for,
+                         c.deadline, c.http});
   }
 
   /// Returns null if the attempt `id` at the node `at` was abandoned.
@@ -502,8 +501,6 @@ private:
       if (const auto later = calls_.want_resumed(membership_.session(), now))
         out.wake(*later);
     calls_.number_waiting(rules_.session_window, now);
-    if (const auto later = calls_.flow().rests_until())
-      out.wake(*later);
   }
 
   void send_held(instant now, outbox& out) {
@@ -531,7 +528,7 @@ private:
       const auto send = [&, bytes = c.weight_bytes](auto& batches, member_id at) {
         batches.add(at, calls_.begin_attempt(id, at, now), bytes, out);
       };
-      if (!c.relayed)
+      if (!c.from.is_relayed())
         relay ? send(to_relay_, relay) : send(to_leader_, to);
       else if (knows_protocol(*roster(), to, relays_since))
         send(for_members_, to);
@@ -560,15 +557,15 @@ private:
   }
 
   void serve(ticket id, call& c) {
-    const auto* foreign = c.own ? nullptr : std::get_if<command>(&c.body);
+    const auto* foreign = c.from.is_own() ? nullptr : std::get_if<command>(&c.body);
     if (auto* copies = copies_of(c)) {
       detail::enter(c, call_phase::proposed);
-      calls_.flow().end(c, false);
+      calls_.end_flight(c);
       std::erase_if(*copies, [this](ticket earlier) { return !calls_.find(earlier); });
       copies->push_back(id);
       ++calls_.counters().copies;
     } else if (auto known = foreign ? copies_.kept_reply(*foreign) : std::nullopt) {
-      calls_.flow().end(c, false);
+      calls_.end_flight(c);
       calls_.close(id, std::move(*known));
       ++calls_.counters().copies;
     } else if (is_write(c.body)) {
@@ -576,9 +573,9 @@ private:
       if (foreign)
         copies_.proposed(id, *foreign);
       // This node never resends a forwarded request, so the body can be moved.
-      serving_.propose(id,
-                       payload_of(c.last_hop ? std::move(c.body) : calls_.next_body(c), payloads_),
-                       c.last_hop || c.urgent, calls_.follows(c));
+      serving_.propose(
+          id, payload_of(c.from.is_last_hop() ? std::move(c.body) : calls_.next_body(c), payloads_),
+          c.from.is_last_hop() || c.urgent, calls_.follows(c));
     } else {
       detail::enter(c, call_phase::reading);
       c.reads_here = false;

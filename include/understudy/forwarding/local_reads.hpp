@@ -42,7 +42,7 @@ public:
   /// Returns true if the next attempt of a held call may use this node's copy.
   [[nodiscard]] static bool suits(const call& c) {
     const auto* asked = std::get_if<query>(&c.body);
-    return asked && !c.at && !c.relayed && asked->at_least != only_at_leader
+    return asked && !c.at && !c.from.is_relayed() && asked->at_least != only_at_leader
            && !wire::is_for_engine(asked->body);
   }
 
@@ -163,7 +163,7 @@ private:
 
   [[nodiscard]] static ask_replica question(ticket id, const call& c, log_index index,
                                             instant until) {
-    return {id, std::get<query>(c.body).body, index, until, !c.origin, {}, c.deadline, c.http};
+    return {id, std::get<query>(c.body).body, index, until, !c.from.peer(), {}, c.deadline, c.http};
   }
 
   /// Replaces the attempts of queries with one request for an index.

@@ -34,7 +34,8 @@ public:
     }
     under_way_ = true;
     const auto wanted = [&](const call& c) {
-      return is_write(c.body) && !c.internal && !c.last_hop && !c.reconciling && concerns(c);
+      return is_write(c.body) && !c.from.is_internal() && !c.from.is_last_hop() && !c.reconciling
+             && concerns(c);
     };
     for (const auto id : calls.select(wanted)) {
       auto& c = *calls.find(id);

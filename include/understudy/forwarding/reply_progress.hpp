@@ -3,6 +3,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/flow_factors.hpp>
 #include <understudy/forwarding/call.hpp>
 #include <understudy/wire/watch.hpp>
 
@@ -35,7 +36,7 @@ public:
       return;
     if (const auto took = now - c.sent_at; took >= slowest(now)) {
       slowest_ = took;
-      slowest_until_ = now + 8 * took;
+      slowest_until_ = now + detail::factors::slowest_memory * took;
     }
   }
 

@@ -107,9 +107,9 @@ enum class next_step : std::uint8_t {
   case attempt_meaning::refused:
     if (!c.doubtful)
       return next_step::answer;
-    return c.own && !c.settling ? next_step::settle : next_step::give_up;
+    return c.from.is_own() && !c.settling ? next_step::settle : next_step::give_up;
   case attempt_meaning::crowded:
-    return c.doubtful || c.internal ? next_step::later : next_step::answer;
+    return c.doubtful || c.from.is_internal() ? next_step::later : next_step::answer;
   case attempt_meaning::elsewhere:
     // A leader returns this error if its state machine has stopped and no voter can replace it.
     if (code == errc::machine_stopped && is_write(c.body))
@@ -118,7 +118,7 @@ enum class next_step : std::uint8_t {
   case attempt_meaning::unknown:
     return next_step::again;
   case attempt_meaning::early:
-    if (c.own)
+    if (c.from.is_own())
       return next_step::again;
     return c.doubtful ? next_step::give_up : next_step::answer;
   case attempt_meaning::session_gone:
@@ -127,8 +127,8 @@ enum class next_step : std::uint8_t {
     if (!std::holds_alternative<command>(c.body))
       return next_step::answer;
     if (!c.doubtful)
-      return c.own ? next_step::renew : next_step::answer;
-    return c.own ? next_step::settle : next_step::give_up;
+      return c.from.is_own() ? next_step::renew : next_step::answer;
+    return c.from.is_own() ? next_step::settle : next_step::give_up;
   }
   return next_step::give_up;
 }

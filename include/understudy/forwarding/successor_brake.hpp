@@ -8,7 +8,7 @@
 /// up, and the stopping voters would take the majority with them.
 
 #include <understudy/core/notices.hpp>
-#include <understudy/core/time.hpp>
+#include <understudy/core/tools/flow_factors.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
@@ -40,8 +40,7 @@ public:
         progress += 1 + peer.match.value + peer.snapshot_bytes;
     if (std::exchange(progress_, progress) != progress)
       advanced_at_ = now;
-    // The replies of a successor wait for its disk, which may have seconds of pulled entries.
-    is_on_ = progress > 0 && now - advanced_at_ < 20 * lag_;
+    is_on_ = progress > 0 && now - advanced_at_ < factors::successor_lags * lag_;
     next_look_ = now + lag_;
     earlier_commit_ = view.commit;
     if (is_on_ && !until_)

@@ -41,10 +41,9 @@ public:
   }
 
   /// Returns the value, or null if it was removed or has a newer ticket.
-  [[nodiscard]] T* find(ticket id) {
-    const auto position = position_of(id);
-    return id && position < slots_.size() && slots_[position].id == id ? &slots_[position].value
-                                                                       : nullptr;
+  [[nodiscard]] T* find(ticket id) { return has(id) ? &slots_[position_of(id)].value : nullptr; }
+  [[nodiscard]] const T* find(ticket id) const {
+    return has(id) ? &slots_[position_of(id)].value : nullptr;
   }
 
   /// Gives a value a new ticket. The old ticket becomes invalid.
@@ -90,6 +89,10 @@ private:
 
   static std::uint32_t position_of(ticket id) {
     return static_cast<std::uint32_t>(id.value & slot_mask);
+  }
+
+  [[nodiscard]] bool has(ticket id) const {
+    return id && position_of(id) < slots_.size() && slots_[position_of(id)].id == id;
   }
 
   ticket next_ticket(std::uint32_t position) {

@@ -36,8 +36,8 @@ struct http_request {
   /// An API whose response may take long sets this before it returns. The server calls it if the
   /// caller closes its connection before the response. The API must still reply.
   mutable std::function<void()> on_hang_up = {};
-  /// Internal: the server sets it within half a second after the caller has closed its connection.
-  mutable understudy::detail::hang_up_flag has_hung_up = nullptr;
+  /// Internal: the server sets it when the caller hangs up, or half a second after the request.
+  mutable understudy::detail::hang_up_flag left_after = nullptr;
 
   [[nodiscard]] std::optional<std::string> parameter(std::string_view name) const {
     const auto found = std::ranges::find(query, name, &name_value::first);

@@ -167,7 +167,7 @@ private:
                     instant now, outbox& out) {
     const auto& o = state.options;
     bool any = false;
-    peer.messages().measure(o.suspect_after / 3, now);
+    peer.messages().measure(detail::scaled(o.suspect_after, detail::factors::entry_backlog), now);
     while (peer.next() <= state.log.last().index && peer.next() > state.log.oldest()
            && peer.has_room(o.window_entries, usable_bytes(o))) {
       auto part

@@ -2,19 +2,18 @@
 #pragma once
 
 /// \file
-/// Limits the time that queries take from committed entries: docs/internals/flow.md.
+/// Shares a replica's time between entries and each type of query: docs/internals/flow.md.
 ///
 /// Queries run as they arrive, until they have used a slice of time in one batch of the replica's
-/// mailbox. Further queries wait here, and get one slice after each batch. The time is measured, so
+/// mailbox. Further queries wait here, and get a turn after each batch. The time is measured, so
 /// cheap queries cannot open the way for costly ones.
 
-#include <understudy/core/http_caller.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/core/tools/line_forecast.hpp>
 #include <understudy/wire/members.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -24,11 +23,9 @@
 
 namespace understudy::detail {
 
-/// Each type of query has a lane, and the lanes get the slices in turn.
+/// Each type of query has a lane. The lane that has used the least time is next.
 class query_line {
 public:
-  static constexpr interval slice = std::chrono::milliseconds{10};
-
   /// Without a clock, queries take no time.
   void use_clock(std::function<instant()> clock) { clock_ = std::move(clock); }
   [[nodiscard]] instant time_after(instant now) const { return clock_ ? clock_() : now; }
@@ -39,22 +36,29 @@ public:
 
   /// Calls `run(query)` now, or keeps the query for `settle`.
   void add(ask_replica& query, instant now, auto run) {
-    if (size_ == 0 && spent_ < slice)
+    if (size_ == 0 && spent_ < factors::query_slice)
       return run_timed(query, now, run);
-    auto& to = lanes_.try_emplace(type_of(query.body), lane{.served_at = now}).first->second;
+    auto& to = lanes_[type_of(query.body)];
+    to.used = std::max(to.used, least_used_); // an idle type saves no time
+    if (query.http)
+      to.wait_max = query.http.wait_max;
     to.places.push_back({std::move(query), now});
     ++size_;
   }
 
-  /// Uses the rest of the slice. Then passes the queries that would be late to `refuse(query)`.
+  /// Gives the waiting queries as much time as the entries have taken since their last turn. Then
+  /// passes the queries that would be late to `refuse(query)`.
   void settle(instant now, outbox& out, auto run, auto refuse) {
     if (now >= free_at_) {
-      while (size_ > 0 && spent_ < slice)
-        serve_next_lane(now, run, refuse);
+      const auto turn = std::clamp(now - free_at_, factors::query_slice, factors::query_turn_max);
+      while (size_ > 0 && spent_ < turn)
+        serve_next(now, run, refuse);
       spent_ = {};
       for (auto& [type, one] : lanes_)
         drop_late(one, std::max(now, free_at_), refuse);
-      std::erase_if(lanes_, [](const auto& one) { return one.second.places.empty(); });
+      std::erase_if(lanes_, [this](const auto& one) {
+        return one.second.places.empty() && (size_ == 0 || one.second.used <= least_used_);
+      });
     }
     if (size_ > 0)
       out.wake(std::max(now, free_at_));
@@ -68,9 +72,9 @@ private:
 
   struct lane {
     std::deque<place> places = {};
-    instant served_at = {};
-    interval last_pace{0}; ///< time for each query, including the entries and the other lanes
-    interval pace{0};      ///< the shorter of the last two, so that one pause refuses nothing
+    interval used{0};
+    interval wait_max = interval::max(); ///< for calls over HTTP, as the newest one has it
+    line_forecast pace = {}; ///< includes the time of the entries and of the other lanes
   };
 
   [[nodiscard]] static std::size_t type_of(const bytes& query) {
@@ -88,37 +92,29 @@ private:
     total_ += free_at_ - began;
   }
 
-  void serve_next_lane(instant now, auto run, auto refuse) {
-    auto at = lanes_.upper_bound(turn_);
-    at = at == lanes_.end() ? lanes_.begin() : at;
-    turn_ = at->first;
-    auto& [places, served_at, last_pace, pace] = at->second;
-    std::int64_t served = 0;
-    while (!places.empty() && spent_ < slice) {
-      const bool takes_newest = patience_.prefers_newest(places.front().since, now);
-      auto query = std::move((takes_newest ? places.back() : places.front()).query);
-      takes_newest ? places.pop_back() : places.pop_front();
-      --size_;
-      if (query.expires < std::max(now, free_at_)) {
-        refuse(query);
-      } else {
-        run_timed(query, now, run);
-        ++served;
-      }
-    }
-    const auto end = std::max(now, free_at_);
-    const auto newest = (end - std::exchange(served_at, end)) / std::max<std::int64_t>(served, 1);
-    pace = std::min(newest, std::exchange(last_pace, newest));
+  void serve_next(instant now, auto run, auto refuse) {
+    auto& next = std::ranges::min_element(lanes_, {}, [](const auto& one) {
+                   return one.second.places.empty() ? interval::max() : one.second.used;
+                 })->second;
+    auto first = std::move(next.places.front());
+    next.places.pop_front();
+    --size_;
+    if (first.query.expires < std::max(now, free_at_) || first.query.http.has_left())
+      return refuse(first.query);
+    least_used_ = next.used;
+    const auto before = spent_;
+    run_timed(first.query, now, run);
+    next.used += spent_ - before;
+    next.pace.note_turn(first.since, free_at_);
   }
 
   void drop_late(lane& in, instant now, auto refuse) {
-    const auto pace = in.pace + in.pace / 8;
+    const auto pace = in.pace.time_for(1);
     auto kept_until = now;
     size_ -= std::erase_if(in.places, [&](const place& one) {
-      const bool has_left = one.query.http.has_left();
-      if (has_left)
-        patience_.note_hang_up(now - one.since, now);
-      const bool goes = has_left || kept_until + pace > one.query.expires;
+      const auto wait = kept_until + pace - one.since;
+      const bool goes = wait > scaled(one.query.expires - one.since, factors::last_chance)
+                        || one.query.http.has_left() || (one.query.http && wait > in.wait_max);
       goes ? refuse(one.query) : void(kept_until += pace);
       return goes;
     });
@@ -126,10 +122,9 @@ private:
 
   std::function<instant()> clock_;
   std::map<std::size_t, lane> lanes_;
-  std::size_t turn_ = 0;
+  interval least_used_{0}; ///< by the lane of the last query, before that query
   std::size_t size_ = 0;
-  caller_patience patience_;
-  interval spent_{0};    ///< of the present slice
+  interval spent_{0};    ///< in the present turn
   instant free_at_ = {}; ///< the end of the last query
   std::uint64_t count_ = 0;
   interval total_{0};

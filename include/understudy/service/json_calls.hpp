@@ -185,7 +185,7 @@ private:
   [[nodiscard]] static http_caller caller_of(const catalog_entry& entry,
                                              const http_request& asked) {
     return {std::uint32_t{entry.member} << 16 | static_cast<std::uint32_t>(entry.tag + 1),
-            asked.has_hung_up};
+            asked.left_after};
   }
 
   /// With the parameter `delay`, it replies once the message is accepted.

@@ -13,11 +13,10 @@
 /// backlog grows with the spread of the rounds, and a cut that shortens nothing is undone.
 
 #include <understudy/core/assert.hpp>
-#include <understudy/core/time.hpp>
+#include <understudy/core/tools/flow_factors.hpp>
 #include <understudy/core/tools/round_spread.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -34,13 +33,10 @@ public:
     std::uint64_t round = 0;
   };
 
-  struct load {
-    std::size_t items = 0;
-    std::size_t bytes = 0;
-  };
+  using load = flow_load;
 
   /// The limit for a receiver whose speed is unknown.
-  static constexpr load first_limit{64, std::size_t{256} << 10};
+  static constexpr load first_limit{factors::first_items, factors::first_bytes};
 
   flow_window() = default;
   /// The limit never falls below `least`.
@@ -97,26 +93,28 @@ public:
   /// Adapts the limit if a round has ended, or is far too slow to wait for its end.
   void measure(interval backlog, instant now) {
     const bool is_idle = !round_ && used_.items == 0;
-    if (is_idle && now > known_.measured_at + 4 * backlog) // an old delay may be over
-      known_.recent = known_.before_recent = {};
-    const auto allowed = std::max(backlog, std::min(known_.spread.value(), spread_max));
+    if (is_idle && now > known_.measured_at + factors::stall_backlogs * backlog)
+      known_.recent = known_.before_recent = {}; // an old delay may be over
+    const auto allowed = std::max(backlog, std::min(known_.spread.value(), factors::spread_max));
     if (!round_ || (round_->open > 0 && !is_overdue(*round_, backlog, now)))
       return;
     const auto ended = *round_;
     round_.reset();
     if (!ended.has_served)
       return;
-    const auto done = std::max(ended.size.items - ended.open, ended.size.items / 8);
+    const auto done
+        = std::max(ended.size.items - ended.open, scaled(ended.size.items, factors::noise));
     const auto took = std::max(now - ended.began, interval{1})
                       * static_cast<std::int64_t>(ended.size.items)
                       / static_cast<std::int64_t>(done);
     // A lone item has no backlog of its own. The first round may be mostly backlog, even that of
     // other senders, and a full window would never correct such a base.
-    const auto base = ended.size.items == 1
-                          ? std::min(took, known_.base ? known_.last : backlog * 3 / 2)
-                          : std::min(took, known_.base.value_or(backlog));
+    const auto base
+        = ended.size.items == 1
+              ? std::min(took, known_.base ? known_.last : scaled(backlog, factors::round_margin))
+              : std::min(took, known_.base.value_or(backlog));
     if (ended.open == 0)
-      known_.spread.add(ended.size.items, ended.size.bytes, took, base);
+      known_.spread.add(ended.size, took, base);
     known_.base = base;
     if (took > base + allowed && ended.open == 0 && has_cut_in_vain(ended.size, took)
         && known_.spread.shortest() <= base + backlog) // a lasting delay becomes the base instead
@@ -138,14 +136,6 @@ public:
   }
 
 private:
-  static constexpr double growth_max = 4;
-  /// Number of late rounds in a row after which the delay counts as the new base.
-  static constexpr int late_max = 4;
-  /// Largest backlog for a spread, because batches and items of uneven cost look like chance.
-  static constexpr interval spread_max = std::chrono::milliseconds{600};
-  /// Multiple of the backlog after which the window no longer waits for the end of a round.
-  static constexpr int overdue_backlogs = 8;
-
   struct round {
     instant began;
     load size;
@@ -174,27 +164,25 @@ private:
 
   /// A few items that are stuck show no speed, and neither does a round that chance can explain.
   [[nodiscard]] bool is_overdue(const round& one, interval backlog, instant now) const {
-    return one.has_served && one.open > 1 + one.size.items / 4
-           && now - one.began > known_.base.value_or(backlog) + overdue_backlogs * backlog;
+    return one.has_served && one.open > 1 + scaled(one.size.items, factors::stuck_share)
+           && now - one.began > known_.base.value_or(backlog) + factors::overdue_backlogs * backlog;
   }
 
   [[nodiscard]] static double ratio(interval a, interval b) {
     return static_cast<double>(a.count()) / static_cast<double>(std::max(b, interval{1}).count());
   }
 
-  [[nodiscard]] static std::size_t scaled(std::size_t amount, double by) {
-    return static_cast<std::size_t>(static_cast<double>(amount) * by);
-  }
-
   /// Returns true if the cuts so far have removed a third of the load, and hardly any time.
   [[nodiscard]] bool has_cut_in_vain(load size, interval took) const {
     const auto& first = known_.first_cut;
-    return known_.late > 0 && took >= first.took * 7 / 8 && took <= 2 * first.took
-           && size.items <= first.size.items * 2 / 3 && size.bytes <= first.size.bytes * 2 / 3;
+    return known_.late > 0 && took >= scaled(first.took, 1 - factors::noise)
+           && took <= factors::pause_rounds * first.took
+           && size.is_within(first.size, factors::clear_cut);
   }
 
   void undo_cuts(interval took) {
-    known_.spread.raise_to(2 * (std::min(took, known_.first_cut.took) - *known_.base));
+    known_.spread.raise_to(factors::spread_margin
+                           * (std::min(took, known_.first_cut.took) - *known_.base));
     known_.limit = known_.first_cut.limit_before;
     known_.late = 0;
   }
@@ -204,14 +192,14 @@ private:
   void shrink(load size, interval took, interval aim) {
     if (++known_.late == 1)
       known_.first_cut = {known_.limit, size, took};
-    if (known_.late == late_max) {
+    if (known_.late == factors::late_max) {
       known_.base = std::min(took, known_.last);
       known_.late = 0;
       return;
     }
     const bool was_full = size.items >= limit().items || size.bytes >= limit().bytes;
     const auto least = (known_.late == 1 || size.items == 1) && !was_full ? first_ : least_;
-    const auto by = ratio(aim, took) * (known_.late == 1 ? 1 : 0.75);
+    const auto by = ratio(aim, took) * (known_.late == 1 ? 1 : factors::deeper_cut);
     auto& [items, bytes] = known_.limit;
     items = std::min(items, std::max(least.items, scaled(size.items, by)));
     bytes = std::min(bytes, std::max(least.bytes, scaled(size.bytes, by)));
@@ -225,14 +213,16 @@ private:
     auto& [items, bytes] = known_.limit;
     const auto last = known_.last_size;
     const auto extended = [&](std::size_t amount, std::size_t before, interval cost) {
-      return amount + scaled(amount - before, ratio(aim - took, std::max(cost, aim / 32)));
+      return amount
+             + scaled(amount - before,
+                      ratio(aim - took, std::max(cost, scaled(aim, factors::cost_min))));
     };
-    if (size.items >= items && size.items > 3 * last.items / 2)
+    if (size.items >= items && size.items > scaled(last.items, factors::round_margin))
       items = extended(size.items, last.items, took - known_.last);
     if (last.bytes > 0 && size.bytes > last.bytes)
       bytes = std::max(bytes, std::min(extended(size.bytes, last.bytes, took - base),
-                                       scaled(size.bytes, growth_max)));
-    const auto by = std::min(ratio(aim, took), growth_max);
+                                       scaled(size.bytes, factors::growth_max)));
+    const auto by = std::min(ratio(aim, took), factors::growth_max);
     items = std::max(items, scaled(size.items, by) + 1);
     bytes = std::max(bytes, scaled(size.bytes, by));
   }

@@ -4,14 +4,22 @@
 /// \file
 /// Measures by how much chance can lengthen a round of a `flow_window`.
 
-#include <understudy/core/time.hpp>
+#include <understudy/core/tools/flow_factors.hpp>
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstddef>
 
 namespace understudy::detail {
+
+struct flow_load {
+  std::size_t items = 0;
+  std::size_t bytes = 0;
+
+  [[nodiscard]] bool is_within(flow_load other, double times) const {
+    return items <= scaled(other.items, times) && bytes <= scaled(other.bytes, times);
+  }
+};
 
 /// More load never makes a round shorter. So if one of two rounds is longer without more load,
 /// chance has caused the difference. The window's own changes thus add nothing to the spread.
@@ -21,23 +29,25 @@ namespace understudy::detail {
 class round_spread {
 public:
   /// `base` is the time of a round without load.
-  void add(std::size_t items, std::size_t bytes, interval took, interval base) {
-    round added{items, bytes, took};
-    const auto early = count_ < recent_.size() ? 2 * beyond_load(added, base) : interval{0};
+  void add(flow_load size, interval took, interval base) {
+    using namespace factors;
+    round added{size, took};
+    const auto early
+        = count_ < recent_.size() ? spread_margin * beyond_load(added, base) : interval{0};
     interval largest{0};
     interval second{0}; // one pause shows no uneven disk
     for (auto& one : recent_) {
       // A later round can also be longer because its items cost more, so that counts less.
-      if (one.items <= items + items / 8 && one.bytes <= bytes + bytes / 8)
-        one.by_chance = std::max(one.by_chance, 2 * (one.took - took));
-      else if (items <= one.items * 3 / 4 && bytes <= one.bytes * 3 / 4)
+      if (one.size.is_within(size, 1 + noise))
+        one.by_chance = std::max(one.by_chance, spread_margin * (one.took - took));
+      else if (size.is_within(one.size, deeper_cut))
         added.by_chance = std::max(added.by_chance, took - one.took);
       second = std::max(second, std::min(one.by_chance, largest));
       largest = std::max(largest, one.by_chance);
     }
     recent_[count_++ % recent_.size()] = added;
-    value_
-        = std::max({value_ - value_ / fading, second, std::min(added.by_chance, largest), early});
+    value_ = std::max(
+        {value_ - value_ / spread_fading, second, std::min(added.by_chance, largest), early});
   }
 
   /// Takes a delay that has remained with much less load.
@@ -51,12 +61,8 @@ public:
   [[nodiscard]] interval value() const { return value_; }
 
 private:
-  /// The spread loses this part in each round that does not confirm it.
-  static constexpr int fading = 16;
-
   struct round {
-    std::size_t items = 0;
-    std::size_t bytes = 0;
+    flow_load size = {};
     interval took{0};
     interval by_chance{0};
   };
@@ -70,17 +76,16 @@ private:
   [[nodiscard]] interval beyond_load(const round& one, interval base) const {
     interval most{0};
     for (const auto& larger : recent_)
-      if (one.items <= larger.items * 2 / 3 && one.bytes <= larger.bytes * 2 / 3
-          && one.took <= 2 * larger.took) {
-        const auto share
-            = std::max(share_of(one.items, larger.items), share_of(one.bytes, larger.bytes));
-        const auto load = std::chrono::duration_cast<interval>(share * (larger.took - base));
-        most = std::max(most, one.took - base - load);
+      if (one.size.is_within(larger.size, factors::clear_cut)
+          && one.took <= factors::pause_rounds * larger.took) {
+        const auto share = std::max(share_of(one.size.items, larger.size.items),
+                                    share_of(one.size.bytes, larger.size.bytes));
+        most = std::max(most, one.took - base - scaled(larger.took - base, share));
       }
     return most;
   }
 
-  std::array<round, 12> recent_ = {};
+  std::array<round, factors::spread_rounds> recent_ = {};
   std::size_t count_ = 0;
   interval value_{0};
 };

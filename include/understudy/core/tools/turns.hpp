@@ -13,11 +13,10 @@
 
 namespace understudy::detail {
 
-/// A queue of queues. `Inner` has the same functions, so it can be `turns` again. A path has one
-/// key for each level. Empty queues take no memory.
-template <class Inner> class turns {
+/// A queue of queues, `Levels` deep. A path has one key for each level. Empty queues take no
+/// memory.
+template <class Item, int Levels> class turns {
 public:
-  using item = typename Inner::item;
   using path = std::span<const std::uint64_t>;
 
   /// Returns the number of items whose paths begin with `prefix`.
@@ -29,7 +28,7 @@ public:
   }
 
   /// A new queue gets its turn after all others.
-  void add(path to, const item& what, bool is_first) {
+  void add(path to, const Item& what, bool is_first) {
     const auto [at, is_new] = members_.try_emplace(to[0]);
     if (is_new)
       order_.push_back(to[0]);
@@ -37,13 +36,13 @@ public:
     ++size_;
   }
 
-  /// Returns the item whose turn it is, or null if no queue offers one. `rules.cost_of(item)` is
-  /// the number of rounds for which its queue has to save.
-  [[nodiscard]] const item* next(const auto& rules) {
+  /// Returns the item whose turn it is, or null. `cost_of(item)` is the number of rounds for which
+  /// its queue has to save, or 0 if the item has to stay.
+  [[nodiscard]] const Item* next(const auto& cost_of) {
     for (std::size_t idle = 0; idle < order_.size(); order_.pop_front()) {
       auto& [queue, credit] = members_.at(order_.front());
-      const auto* offered = queue.next(rules);
-      if (offered && (order_.size() == 1 || credit >= rules.cost_of(*offered)))
+      const auto* offered = queue.next(cost_of);
+      if (offered && (order_.size() == 1 || credit >= cost_of(*offered)))
         return offered;
       credit += offered ? 1 : 0;
       idle = offered ? 0 : idle + 1;
@@ -53,10 +52,10 @@ public:
   }
 
   /// Removes the item that `next` has just returned, and charges its queue.
-  void pop(const auto& rules, std::size_t cost) {
+  void pop(std::size_t cost) {
     const auto at = members_.find(order_.front());
     auto& [queue, credit] = at->second;
-    queue.pop(rules, cost);
+    queue.pop(cost);
     credit -= std::min(credit, cost);
     --size_;
     if (queue.size() == 0) {
@@ -78,13 +77,32 @@ public:
 
 private:
   struct member {
-    Inner queue = {};
+    turns<Item, Levels - 1> queue = {};
     std::size_t credit = 1; ///< a cheap item in a new queue need not wait for a second round
   };
 
   std::map<std::uint64_t, member> members_;
   std::deque<std::uint64_t> order_; ///< the keys of `members_`; the first has the turn
   std::size_t size_ = 0;
+};
+
+/// The innermost queue keeps the order of arrival.
+template <class Item> class turns<Item, 0> {
+public:
+  using path = std::span<const std::uint64_t>;
+
+  [[nodiscard]] std::size_t size(path = {}) const { return items_.size(); }
+  void add(path, const Item& what, bool is_first) {
+    is_first ? items_.push_front(what) : items_.push_back(what);
+  }
+  [[nodiscard]] const Item* next(const auto& cost_of) const {
+    return cost_of(items_.front()) > 0 ? &items_.front() : nullptr;
+  }
+  void pop(std::size_t) { items_.pop_front(); }
+  std::size_t erase_if(const auto& wanted) { return std::erase_if(items_, wanted); }
+
+private:
+  std::deque<Item> items_;
 };
 
 } // namespace understudy::detail

@@ -208,7 +208,8 @@ private:
   void ask() {
     phase_ = phase::answering;
     deadline_ = clock::time_point::max(); // the API has its own limits
-    request().has_hung_up = has_hung_up_;
+    asked_at_ = clock::now();
+    request().left_after = left_after_;
     const auto reply = [self = shared_from_this()](http_answer answer) {
       if (self->phase_ == phase::answering)
         self->respond(detail::valid_answer(std::move(answer)));
@@ -221,19 +222,26 @@ private:
     if (phase_ != phase::answering)
       return;
     if (!request().on_hang_up) // most responses come long before the first look
-      return set_deadline(clock::now() + grace);
+      return set_deadline(asked_at_ + grace);
     stream_.detect_silence();
-    stream_.socket().async_wait(tcp::socket::wait_read, then(&http_connection::check_caller));
+    watch_caller();
+  }
+
+  void watch_caller() {
+    if (!std::exchange(watches_caller_, true))
+      stream_.socket().async_wait(tcp::socket::wait_read, then(&http_connection::check_caller));
   }
 
   /// Reports a caller that has hung up. Unread input keeps the socket readable, so the timer
   /// continues the watch.
   void check_caller(error_code, std::size_t) {
+    watches_caller_ = false;
     if (phase_ != phase::answering)
       return;
     if (!stream_.has_peer_ended())
       return set_deadline(clock::now() + grace);
-    *has_hung_up_ = !input_ended_; // otherwise the server has shut the input down
+    if (!input_ended_) // otherwise the server has shut the input down
+      *left_after_ = std::max<interval>(clock::now() - asked_at_, interval{1});
     if (request().on_hang_up)
       std::exchange(request().on_hang_up, nullptr)();
   }
@@ -426,7 +434,7 @@ private:
 
   void expire() {
     if (phase_ == phase::answering)
-      return check_caller({}, 0);
+      return watch_caller();
     if (phase_ == phase::awaiting_part)
       return await_part();
     if (phase_ > phase::reading || std::exchange(input_ended_, true))
@@ -465,7 +473,10 @@ private:
   std::optional<request_reader> reader_;
   std::size_t discarded_ = 0; ///< bytes after the last response
   bool input_ended_ = false;  ///< the server has stopped waiting for input
-  const std::shared_ptr<std::atomic<bool>> has_hung_up_ = std::make_shared<std::atomic<bool>>();
+  bool watches_caller_ = false;
+  clock::time_point asked_at_ = {};
+  const std::shared_ptr<std::atomic<interval>> left_after_
+      = std::make_shared<std::atomic<interval>>();
 
   std::string output_;
   std::size_t sent_ = 0; ///< bytes of `output_`

@@ -7,13 +7,11 @@
 /// A mailbox never drops a message, however late it is. So further requests wait at their sender,
 /// where a refusal is certain.
 
-#include <understudy/core/http_caller.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/time.hpp>
 #include <understudy/core/tools/flow_window.hpp>
+#include <understudy/core/tools/line_forecast.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -25,6 +23,9 @@
 #include <vector>
 
 namespace understudy::structures::detail {
+
+namespace factors = understudy::detail::factors;
+using understudy::detail::scaled;
 
 /// Decides when the messages of a sender may go. Those to one name keep their order.
 class name_windows {
@@ -41,13 +42,19 @@ public:
   [[nodiscard]] bool add(const std::string& to, ticket id, const message& what) {
     if (!what.is_request && !names_.contains(to))
       return true;
-    auto& name = names_.try_emplace(to, what.since).first->second;
+    auto& name = names_[to];
     if (what.is_request) // a short timeout leaves less time for the mailbox
-      name.backlog = std::clamp((what.deadline - what.since) / 4, backlog_max / 10, backlog_max);
+      name.backlog = std::clamp(scaled(what.deadline - what.since, factors::name_backlog),
+                                factors::name_backlog_min, factors::name_backlog_max);
     if (name.held.empty() && (!what.is_request || name.window.has_space())) {
       name.launch(id, what);
       added_.push_back(&name);
       return true;
+    }
+    if (what.is_request && what.http && !name.held.empty()
+        && name.forecast.turns_away(name.open.size() + name.held.size(), {}, what.since)) {
+      refused_.insert(id);
+      return false;
     }
     name.held.emplace(id, what);
     name.pushing += what.is_request ? 0 : 1;
@@ -69,6 +76,7 @@ public:
 
   /// Takes the end of a message. `was_served` is false if its time shows no speed of the actor.
   void end(const std::string& to, ticket id, bool was_served, instant now) {
+    refused_.erase(id);
     const auto found = names_.find(to);
     if (found == names_.end())
       return;
@@ -76,10 +84,10 @@ public:
     if (const auto held = name.held.find(id); held != name.held.end())
       name.forget(held);
     if (const auto open = name.open.extract(id)) {
-      note_if_left(open.mapped().first, now);
-      const auto gap = now - std::exchange(name.answered_at, now);
-      name.pace = std::min(gap, std::exchange(name.last_gap, gap));
-      name.window.remove(open.mapped().second, was_served);
+      const auto& [what, share] = open.mapped();
+      name.forecast.note_end(what.http, what.since, was_served);
+      name.forecast.note_turn(what.since, now);
+      name.window.remove(share, was_served);
       name.window.measure(name.backlog, now);
     }
     if (name.open.empty() && !crowded_.contains(to))
@@ -89,6 +97,8 @@ public:
   /// Calls `decide(ticket, bool goes)` for the messages that wait no longer, and returns the time
   /// for the next call. `decide` must not call this object.
   instant advance(instant now, auto decide) {
+    for (const auto id : std::exchange(refused_, {}))
+      decide(id, false);
     auto wake = instant::max();
     for (auto at = crowded_.begin(); at != crowded_.end();) {
       auto& name = names_.at(*at);
@@ -105,29 +115,20 @@ public:
 private:
   using flow_window = understudy::detail::flow_window;
 
-  /// Number of requests for an actor whose speed is unknown. It handles one message at a time.
-  static constexpr std::size_t first_limit = 16;
-  static constexpr interval backlog_max = std::chrono::milliseconds{500};
-  /// Minimum time between two searches for callers that have hung up.
-  static constexpr interval look_pause = std::chrono::milliseconds{100};
-
   struct lane {
-    explicit lane(instant since) : answered_at{since} {}
-
-    flow_window window{{1, SIZE_MAX}, {first_limit, SIZE_MAX}}; ///< counts no bytes
-    interval backlog = backlog_max;
+    flow_window window{{1, SIZE_MAX}, {factors::first_requests, SIZE_MAX}}; ///< counts no bytes
+    interval backlog = factors::name_backlog_max;
     std::map<ticket, std::pair<message, flow_window::share>> open = {};
     std::map<ticket, message> held = {};
     std::size_t pushing = 0; ///< held messages that are not requests, and so must not wait
     instant next_look = {};
-    instant answered_at;  ///< or the time of the first request
-    interval last_gap{0}; ///< between two answers
-    interval pace{0};     ///< the shorter of the last two gaps, so that one stall refuses nothing
+    understudy::detail::line_forecast forecast = {}; ///< a turn is an answer
 
     /// Returns true if a request that goes now will probably get its reply in time.
     [[nodiscard]] bool fits(const message& one, instant now) const {
-      const auto wait = std::max(window.latency(), pace * (std::ssize(open) + 1));
-      return one.deadline - now >= wait * 3 / 2;
+      const auto wait = std::max(window.latency(), forecast.time_for(open.size() + 1));
+      return one.deadline - now >= scaled(wait, factors::round_margin)
+             && !(one.http && now - one.since + wait > forecast.wait_max(now));
     }
 
     void launch(ticket id, const message& one) {
@@ -141,37 +142,32 @@ private:
     }
   };
 
-  bool note_if_left(const message& one, instant now) {
-    const bool has_left = one.is_request && one.http.has_left();
-    if (has_left)
-      patience_.note_hang_up(now - one.since, now);
-    return has_left;
-  }
-
-  instant serve(lane& name, instant now, auto decide) {
+  static instant serve(lane& name, instant now, auto decide) {
     const auto conclude = [&](auto one, bool goes) {
       if (goes)
         name.launch(one->first, one->second);
+      else
+        name.forecast.note_end(one->second.http, one->second.since, false);
       decide(one->first, goes);
       return name.forget(one);
     };
     if (now >= name.next_look) {
-      name.next_look = now + look_pause;
+      name.next_look = now + factors::sweep_pause;
       for (auto one = name.held.begin(); one != name.held.end();)
-        one = note_if_left(one->second, now) ? conclude(one, false) : std::next(one);
+        one = one->second.is_request && one->second.http.has_left() ? conclude(one, false)
+                                                                    : std::next(one);
     }
     while (!name.held.empty()) {
       const auto oldest = name.held.begin();
       const auto newest = std::prev(name.held.end());
       const auto& first = oldest->second;
-      const auto last_chance = first.deadline - (first.deadline - first.since) / 8;
+      const auto last_chance
+          = first.since + scaled(first.deadline - first.since, factors::last_chance);
       if (name.pushing > 0 || now >= last_chance)
         conclude(oldest, !first.is_request || (now < last_chance && name.fits(first, now)));
       // A few slow messages refuse nobody, unless a later request can use the place.
       else if (!name.window.has_space() || (!name.open.empty() && !name.fits(newest->second, now)))
         return last_chance;
-      else if (first.http && newest->second.http && patience_.prefers_newest(first.since, now))
-        conclude(newest, true);
       else
         conclude(oldest, name.fits(first, now)
                              || (name.open.empty() && std::next(oldest) == name.held.end()));
@@ -182,7 +178,7 @@ private:
   std::unordered_map<std::string, lane> names_; ///< with open or held messages
   std::set<std::string> crowded_;               ///< the names that may have held messages
   std::vector<lane*> added_;                    ///< since `end_adding`
-  understudy::detail::caller_patience patience_;
+  std::set<ticket> refused_;                    ///< since `advance`
 };
 
 } // namespace understudy::structures::detail

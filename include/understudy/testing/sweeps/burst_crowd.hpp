@@ -8,8 +8,10 @@
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/burst_plan.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -25,7 +27,11 @@ public:
     std::uint64_t served = 0;  ///< calls whose callers were still there
     std::uint64_t in_vain = 0; ///< calls that succeeded after their callers had left
     std::uint64_t failed = 0;  ///< with another error than `overloaded`
+    std::uint64_t refused = 0; ///< with `overloaded`
+    interval longest_wait{0};  ///< of the served calls
     std::string last_failure = {};
+
+    [[nodiscard]] std::uint64_t unserved() const { return in_vain + failed + refused; }
   };
 
   burst_crowd(const burst_plan& plan, typed_cluster<tally>& run)
@@ -33,6 +39,7 @@ public:
         write_{encode_command<tally>(tally::bump{1, std::string(plan.value_bytes, 'b')})} {}
 
   [[nodiscard]] const results& seen() const { return seen_; }
+  void forget_results() { seen_ = {}; }
 
   void begin(std::vector<member_id> entrances) {
     entrances_ = std::move(entrances);
@@ -50,7 +57,6 @@ public:
 private:
   using enum burst_plan::crowd;
 
-  static constexpr int overload = 10;
   static constexpr std::uint32_t route = 1;
 
   void open_sessions() {
@@ -66,11 +72,14 @@ private:
     if (!is_on_)
       return;
     const auto at = entrances_[offered_++ % entrances_.size()];
-    for (int i = 0; i < overload && run_.runs(at); ++i)
-      run_.call(
-          at, command{.body = write_}, [this](const expected<reply>& got) { count(got, false); },
-          run_.clock_of(at) + plan_.deadline);
-    run_.schedule(time_for(1, plan_.capacity), [this] { offer(); });
+    const auto batch = std::ceil(plan_.flood_share);
+    const auto then
+        = [this, began = run_.now()](const expected<reply>& got) { count(got, began, false); };
+    for (int i = 0; i < batch && run_.runs(at); ++i)
+      run_.call(at, command{.body = write_}, then, run_.clock_of(at) + plan_.deadline);
+    run_.schedule(
+        understudy::detail::scaled(time_for(1, plan_.capacity), batch / plan_.flood_share),
+        [this] { offer(); });
   }
 
   [[nodiscard]] request_body next_request(std::size_t who) {
@@ -89,28 +98,34 @@ private:
     if (!is_on_)
       return;
     const auto at = entrances_[who % entrances_.size()];
-    const auto is_over = std::make_shared<std::atomic<bool>>(false);
-    const auto then = [this, who, is_over](const expected<reply>& got) {
-      const bool has_left = is_over->exchange(true);
-      count(got, has_left);
+    const auto left_after = std::make_shared<std::atomic<interval>>();
+    const auto is_over = std::make_shared<bool>();
+    const auto then = [this, who, is_over, began = run_.now()](const expected<reply>& got) {
+      const bool has_left = std::exchange(*is_over, true);
+      count(got, began, has_left);
       if (!has_left)
         run_.schedule(got ? 0ms : 1'000ms, [this, who] { call_again(who); });
     };
     run_.call_with(at,
                    {.body = next_request(who),
                     .deadline = run_.clock_of(at) + plan_.deadline,
-                    .http = {route, is_over}},
+                    .http = {route, left_after}},
                    then);
-    if (plan_.callers == impatient)
-      run_.schedule(plan_.deadline / 3, [this, who, is_over] {
-        if (!is_over->exchange(true))
-          call_again(who);
+    if (plan_.patience > 0s)
+      run_.schedule(plan_.patience, [this, who, is_over, left_after] {
+        if (std::exchange(*is_over, true))
+          return;
+        *left_after = plan_.patience;
+        call_again(who);
       });
   }
 
-  void count(const expected<reply>& got, bool has_left) {
+  void count(const expected<reply>& got, instant began, bool has_left) {
     if (got)
       ++(has_left ? seen_.in_vain : seen_.served);
+    if (got && !has_left)
+      seen_.longest_wait = std::max(seen_.longest_wait, run_.now() - began);
+    seen_.refused += !got && got.error().code == errc::overloaded ? 1 : 0;
     if (got || got.error().code == errc::overloaded)
       return;
     ++seen_.failed;

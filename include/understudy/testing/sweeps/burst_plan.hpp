@@ -7,6 +7,7 @@
 #include <understudy/testing/common/random.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -23,11 +24,10 @@ struct burst_plan {
   enum class entrance : std::uint8_t { leader, followers, listeners, all_nodes, clients };
   /// The callers. Except in a `flood`, they use HTTP, and each has one call at a time.
   enum class crowd : std::uint8_t {
-    flood,     ///< offers ten times the capacity, whatever the replies are
-    patient,   ///< waits for each reply
-    sessions,  ///< has a session for each caller
-    impatient, ///< hangs up after a third of the deadline, and calls again
-    readers,   ///< asks queries, of which a node runs `capacity` in a second
+    flood,    ///< offers `flood_share` of the capacity, whatever the replies are
+    patient,  ///< waits for each reply, or for its `patience`
+    sessions, ///< has a session for each caller
+    readers,  ///< asks queries, of which a node runs `capacity` in a second
   };
 
   static constexpr std::size_t voters = 3;
@@ -41,6 +41,8 @@ struct burst_plan {
   std::uint64_t capacity = 100;                    ///< calls a second that the bottleneck allows
   interval delay = std::chrono::microseconds{200}; ///< of a link, in one direction
   interval deadline = std::chrono::seconds{3};     ///< of each call
+  interval patience{0}; ///< after which an HTTP caller hangs up and calls again; 0: never
+  double flood_share = 10;
   std::size_t listeners = 2;
   bool has_windows = true;
 
@@ -69,9 +71,11 @@ struct burst_plan {
   auto random = random_stream{seed}.fork("burst");
   burst_plan plan{.seed = seed};
   plan.bottleneck = static_cast<burst_plan::limit>(random.below(3));
-  plan.callers = static_cast<burst_plan::crowd>(random.below(5));
+  const std::array crowds{flood, patient, sessions, patient, readers};
+  const auto crowd = random.below(crowds.size());
+  plan.callers = crowds.at(crowd);
   plan.at = static_cast<burst_plan::entrance>(random.below(plan.callers == flood ? 5 : 4));
-  if (plan.callers == patient && random.chance(0.5))
+  if (crowd == 1 && random.chance(0.5))
     plan.bottleneck = burst_plan::limit::syncs;
   const bool by_size
       = plan.bottleneck == burst_plan::limit::disk || plan.bottleneck == burst_plan::limit::link;
@@ -84,6 +88,12 @@ struct burst_plan {
     plan.caller_count = random.between<std::size_t>(100, 250);
   // With a late read index, readers go to the leader, whose refusals end as timeouts.
   plan.delay = random.chance(0.8) || plan.callers == readers ? 200us : 5ms;
+  if (crowd == 3 || (plan.callers == readers && random.chance(0.5))) {
+    plan.patience = random.between(1'000ms, 2'500ms);
+    plan.deadline = 10s;
+    if (random.chance(0.5)) // the line is hardly longer than the patience
+      plan.caller_count = plan.capacity * static_cast<std::size_t>(plan.patience / 1ms) / 900;
+  }
   return plan;
 }
 

@@ -84,6 +84,8 @@ public:
   }
 
   [[nodiscard]] typed_cluster<tally>& cluster() { return run_; }
+  [[nodiscard]] burst_crowd& crowd() { return crowd_; }
+  [[nodiscard]] const std::vector<member_id>& entrances() const { return entrances_; }
   /// Returns the number of calls with another error than `overloaded`.
   [[nodiscard]] std::uint64_t failed() const { return crowd_.seen().failed; }
 

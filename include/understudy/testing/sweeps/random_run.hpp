@@ -22,6 +22,7 @@
 #include <understudy/testing/sweeps/random_slow_disks.hpp>
 #include <understudy/testing/sweeps/random_storm.hpp>
 #include <understudy/testing/sweeps/random_trials.hpp>
+#include <understudy/testing/sweeps/random_upset.hpp>
 #include <understudy/testing/sweeps/random_watchers.hpp>
 #include <understudy/testing/sweeps/random_zones.hpp>
 #include <understudy/testing/sweeps/run_plan.hpp>
@@ -118,6 +119,8 @@ private:
       detail::burst_run{detail::draw_burst(seed)}.execute();
     else if (seed % burst_every == burst_every / 2)
       detail::storm_run{seed}.execute();
+    else if (seed % burst_every == 1)
+      detail::upset_run{detail::draw_upset(seed)}.execute();
     else if (seed % slow_disks_every == 0)
       detail::slow_disks_run{detail::draw_slow_disks(seed)}.execute();
   }
@@ -471,7 +474,7 @@ private:
 
   /// Maximum number of rounds of operator help before the run fails.
   static constexpr int rounds_max = 7;
-  /// Number of seeds for a further cluster with a burst, and for one with a burst and faults.
+  /// Number of seeds for each further cluster: with a burst, with faults in it, and with an upset.
   static constexpr std::uint64_t burst_every = 128;
   static constexpr std::uint64_t slow_disks_every = 32;
 

@@ -124,12 +124,12 @@ private:
   }
 
   void bump_over_http(std::size_t position) {
-    const auto has_left = std::make_shared<std::atomic<bool>>(false);
+    const auto left_after = std::make_shared<std::atomic<interval>>();
     bump(position, {.deadline = run_.clock_of(senders_[position].id) + plan_.deadline,
                     .lane = random_.chance(0.2) ? call_lane::leases : call_lane::plain,
-                    .http = {random_.between<std::uint32_t>(1, 2), has_left}});
-    if (random_.chance(0.5))
-      run_.schedule(plan_.deadline / 4, [has_left] { *has_left = true; });
+                    .http = {random_.between<std::uint32_t>(1, 2), left_after}});
+    if (const auto patience = plan_.deadline / 2; random_.chance(0.5))
+      run_.schedule(patience, [=] { *left_after = patience; });
   }
 
   void bump(std::size_t position, local_call call) {

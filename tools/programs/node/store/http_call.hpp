@@ -139,7 +139,7 @@ public:
                     : error_answer(done.error(), retry);
       }));
     };
-    api.store.submit(std::move(what), terms->name, terms->limit, finish, asked.has_hung_up);
+    api.store.submit(std::move(what), terms->name, terms->limit, finish, asked.left_after);
   }
 
   /// Sends a query, and replies with `make(its reply)`.

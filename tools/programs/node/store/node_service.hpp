@@ -169,9 +169,7 @@ private:
     const auto route = static_cast<std::uint32_t>(what.index() + 1);
     const auto send = [&]<class C>(C& command) {
       const understudy::async_node<store_machine> calls{
-          {calls_,
-           goes_first<C> ? call_lane::leases : call_lane::plain,
-           {route, from.has_hung_up}}};
+          {calls_, goes_first<C> ? call_lane::leases : call_lane::plain, {route, from.left_after}}};
       if constexpr (!understudy::command_of<for_machine<C>, store_machine>)
         then.then(unsupported());
       else if (const for_machine<C> asked{std::move(command)}; from.name)

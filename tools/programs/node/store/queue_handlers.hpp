@@ -64,7 +64,7 @@ inline void enqueue(http_call& c, job_queue::enqueue job) {
                   answer({earlier, got.has_value(), got ? got->value.state : std::nullopt});
                 });
   };
-  c.api.store.submit(std::move(job), terms->name, terms->limit, finish, c.asked.has_hung_up);
+  c.api.store.submit(std::move(job), terms->name, terms->limit, finish, c.asked.left_after);
 }
 
 /// Uses the command of the oldest table version that suffices. The choice depends only on the

@@ -94,15 +94,15 @@ public:
   /// The request behind a write.
   struct writer {
     write_name name = {};
-    hang_up_flag has_hung_up = nullptr;
+    hang_up_flag left_after = nullptr;
   };
 
   /// Submits a write, and calls `then(answer_of<C::reply>)`. Without a name, a retry by the caller
   /// would be a second write.
   template <class C, class Then>
   void submit(C what, const write_name& name, interval limit, Then then,
-              hang_up_flag has_hung_up = {}) {
-    submit_any(std::move(what), {name, std::move(has_hung_up)}, limit,
+              hang_up_flag left_after = {}) {
+    submit_any(std::move(what), {name, std::move(left_after)}, limit,
                narrowed<typename C::reply>(std::move(then)));
   }
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace command_flow_test {
+namespace flow_control_test {
 
 using namespace forwarder_support;
 
@@ -205,4 +205,4 @@ TEST_CASE("the brake acts only for a successor that lags and advances, and only 
   CHECK_FALSE(is_on());
 }
 
-} // namespace command_flow_test
+} // namespace flow_control_test
