@@ -27,6 +27,15 @@ foreach(module IN ITEMS forwarding membership storage)
   target_compile_options(test_${module} PRIVATE ${understudy_optimization})
 endforeach()
 
+# CI builds the simulator anyway, so the unoptimized programs use its precompiled headers there.
+# Elsewhere they would wait minutes for the simulator after each edit.
+if(UNDERSTUDY_SHARE_CODE AND NOT UNDERSTUDY_SANITIZE AND "$ENV{CI}")
+  foreach(name IN ITEMS forwarding_first listener membership_first protocol raft recovery replica
+      status storage_first)
+    understudy_reuse_code(test_${name} understudy_compiled_testing)
+  endforeach()
+endif()
+
 understudy_with_examples(test_http)
 understudy_with_examples(test_admin)
 understudy_with_examples(test_json)
