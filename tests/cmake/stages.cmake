@@ -24,11 +24,11 @@ understudy_stage(processes
   example.blocked_service example.callers_service example.cluster_demo* example.job_service
   example.daemon_service example.node.* example.orders.deployment example.worker_service)
 
-# The tests of the released order services read the data that their releases have stored.
+# The tests of the released order services read the data that their releases have stored. This stage
+# has the oldest and the newest one, and `released` has the others.
 understudy_stage(manual
   compile_fail.* docs.* example.* install.prefix install.starter
-  compatibility.fifth_release_orders_test compatibility.sixth_release_orders_test
-  compatibility.seventh_release_orders_test compatibility.eighth_release_orders_test)
+  compatibility.fifth_release_orders_test compatibility.eighth_release_orders_test)
 
 understudy_stage(load example.node.scale processes.overload processes.ways_to_wait)
 understudy_stage(released compatibility.*)
