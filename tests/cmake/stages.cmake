@@ -14,7 +14,7 @@ understudy_stage(modules
   actors.* admin.* api.* client.* containers.* coordination.* core.* examples.* fanout.* headers.*
   hostile.* http.* json.* named.* node.* node_program.* observe.* options.* parts.* protocol.*
   recovery.* replica.* roster.* security.* service.* status.* structures.* style.* testing.*
-  following.* tools.* transport.* wire.*
+  following.* support.* tools.* transport.* wire.*
   forwarding.exactly_once membership.evicting membership.monitor_walk membership.plan_walk
   storage.bit_flip storage.crash_matrix storage.disk_fault
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)

@@ -1,11 +1,12 @@
 # Runs nodes on separate hosts, which are network namespaces with a common switch.
-# The including script sets `name`, its own name, and may add to `clean_up`.
+# The including script may add to `clean_up`.
 #
 # Needs root and iproute2. Each run has its own namespaces, also for the switch. So the real host's
 # network is unchanged, and several runs can overlap.
+. "$(dirname "${BASH_SOURCE[0]}")/../support/harness.bash"
 
 skip() {
-  echo "$name: skipped: $*"
+  echo "${0##*/}: skipped: $*"
   exit 77
 }
 ((EUID == 0)) || skip "network namespaces need root"
@@ -14,7 +15,6 @@ command -v ip >/dev/null || skip "there is no ip; apt-get install iproute2 bring
 
 scratch=$(mktemp -d)
 tag=understudy-${scratch##*.}
-declare -A process=()
 spaces=()
 clean_up() {
   local id
@@ -26,12 +26,6 @@ clean_up() {
 }
 trap clean_up EXIT
 trap 'exit 1' INT TERM HUP
-
-fail() {
-  echo "$name: $*" >&2
-  tail -n 8 "$scratch"/*.log >&2 || true
-  exit 1
-}
 
 space_of() { echo "$tag-$1"; }
 address_of() { echo "10.77.0.$1"; }
@@ -72,16 +66,6 @@ write() { [[ $(ask "$1" PUT "/kv/$2?timeout=${4-5}" "$3" | head -n 1) == *" 20"[
 
 # control I ARGUMENT...: runs nodectl on host I.
 control() { ip netns exec "$(space_of "$1")" "${program%/*}/nodectl" --admin 127.0.0.1:9080 "${@:2}"; }
-
-# within SECONDS WHAT COMMAND...: tries until the command succeeds.
-within() {
-  local until=$((SECONDS + $1)) what=$2
-  shift 2
-  until "$@"; do
-    ((SECONDS < until)) || fail "$what: not in time"
-    sleep 0.05
-  done
-}
 
 # field JSON NAME: prints the value of a field of the outermost object.
 field() { sed -n "s/^  \"$2\": \"\{0,1\}\([^\",]*\)\"\{0,1\},\{0,1\}$/\1/p" <<<"$1" | head -n 1; }

@@ -69,7 +69,7 @@ function check_words() {
   if ($0 ~ /(^|[^A-Za-z_])([T]ODO|[F]IXME)([^A-Za-z_]|$)/)
     complain(FNR, "unfinished work is an issue, not a word in the code")
   if (is_test && $0 ~ /(^|[^a-z_])(sleep_for|sleep_until|usleep|nanosleep)([^a-z_]|$)/)
-    complain(FNR, "a test does not sleep: it waits for a condition, or moves its own clock")
+    complain(FNR, "never sleep instead of waiting for a condition: use eventually, or move a clock")
   if (FILENAME ~ /^include\// && $0 ~ /[.>]spawn(<caf::[^>]*>)?\((\[|$)/)
     complain(FNR, "the library starts a lambda with spawn_body, which suits a checked libstdc++")
 }

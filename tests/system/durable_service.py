@@ -1,22 +1,9 @@
 """Restarts a service with other builds. A test's first arguments are the program and nodectl."""
-import subprocess
-import sys
 import tempfile
 import unittest
-from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / 'node_program'))
-from real_nodes import Node, until  # noqa: E402
-
-__all__ = ['DurableService', 'run', 'until']
-
-
-def run(*command: str, **how: Any) -> tuple[int, str]:
-    """Returns the exit status and the whole output."""
-    done = subprocess.run(command, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          **how)
-    return done.returncode, done.stdout.strip()
+from harness import NODECTL, Node, run, until
 
 
 class DurableService:
@@ -33,13 +20,12 @@ class DurableService:
         self.test.addCleanup(self.node.kill)
 
     def restart(self, **how: Any) -> None:
-        self.node.process.terminate()
-        self.test.assertEqual(self.node.process.wait(), 0)
+        self.node.stop()
         self.start(**how)
 
     def try_ctl(self, *words: str, **how: Any) -> tuple[int, str]:
-        address = self.node.admin_url.removeprefix('http://')
-        return run(sys.argv[2], '--admin', address, *words, **how)
+        status, output = run(NODECTL, '--admin', self.node.admin, *words, **how)
+        return status, output.strip()
 
     def ctl(self, *words: str) -> str:
         status, output = self.try_ctl(*words)
@@ -47,4 +33,5 @@ class DurableService:
         return output
 
     def await_status(self, text: str) -> str:
-        return str(until(lambda: text in (status := self.try_ctl('status')[1]) and status))
+        return str(until(lambda: text in (status := self.try_ctl('status')[1]) and status,
+                         f'{text!r} in the status of {self.name}'))

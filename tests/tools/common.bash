@@ -1,15 +1,11 @@
 # shellcheck shell=bash
 # Gives a test of the tools an empty working directory, and checks for exit status and output.
 set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../support/harness.bash"
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-
-fail() {
-  printf '%s\n%s\n' "${0##*/}: $*" "${output:-}" >&2
-  exit 1
-}
 
 # ends STATUS PATTERN COMMAND...: runs a command, and keeps what it prints in `output`.
 ends() {
