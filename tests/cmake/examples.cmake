@@ -73,32 +73,28 @@ understudy_exit(nobody nodectl 3 "127.0.0.1:1: cannot be reached" --admin 127.0.
 
 # These scripts run the node program, and control it with signals and with nodectl.
 if(TARGET node)
-  foreach(case IN ITEMS reloads keeps restores)
-    understudy_test(example.node.${case}
-      "${PROJECT_SOURCE_DIR}/tests/node_program/protected" $<TARGET_FILE:node> ${case})
-  endforeach()
-  set(lives leaves comes_back loads stops_at_once)
-  if(TARGET node_allocator)
-    list(APPEND lives shrinks)
+  set(folder "${PROJECT_SOURCE_DIR}/tests/node_program")
+  set(scripts backup bad_requests keys operate)
+  if(NOT UNDERSTUDY_SANITIZE)
+    list(APPEND scripts
+      contact large recover remote_admin restore_together scripts stays_away survives)
+    foreach(case IN ITEMS reloads keeps restores)
+      understudy_test(node_program.protected.${case}
+        "${folder}/protected" $<TARGET_FILE:node> ${case})
+    endforeach()
+    set(lives leaves comes_back loads stops_at_once)
+    if(TARGET node_allocator)
+      list(APPEND lives shrinks)
+    endif()
+    foreach(case IN LISTS lives)
+      understudy_test(node_program.life.${case} "${folder}/life" $<TARGET_FILE:node> ${case})
+    endforeach()
   endif()
-  foreach(case IN LISTS lives)
-    understudy_test(example.node.${case}
-      "${PROJECT_SOURCE_DIR}/tests/node_program/life" $<TARGET_FILE:node> ${case})
+  foreach(script IN LISTS scripts)
+    understudy_test(node_program.${script}
+      "${folder}/${script}" $<TARGET_FILE:node> $<TARGET_FILE:nodectl>)
   endforeach()
-  foreach(script IN ITEMS operate stays_away recover backup large remote_admin keys contact
-      restore_together scripts)
-    understudy_test(example.node.${script}
-      "${PROJECT_SOURCE_DIR}/tests/node_program/${script}" $<TARGET_FILE:node>
-      $<TARGET_FILE:nodectl>)
-  endforeach()
-  understudy_test(example.node.bad_requests
-    "${PROJECT_SOURCE_DIR}/tests/node_program/bad_requests" $<TARGET_FILE:node>)
-  # The preset asan runs these tests too.
-  foreach(script IN ITEMS backup bad_requests keys operate)
-    get_test_property(example.node.${script} LABELS labels)
-    list(TRANSFORM labels REPLACE "^example$" server)
-    set_tests_properties(example.node.${script} PROPERTIES LABELS "${labels}")
-  endforeach()
+  add_dependencies(module_node_program node nodectl)
 endif()
 
 understudy_exit(missing cluster_demo 2 "no/such/file: cannot read the file" --input no/such/file)

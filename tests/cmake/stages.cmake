@@ -8,30 +8,30 @@ understudy_stage(first
   forwarding.* listener.* membership.* raft.* scenario.* storage.*
   structures.counters structures.limiter structures.locks structures.mailboxes structures.map
   structures.queue
-  example.orders.kills named.named node.node simulator.short_sweep)
+  named.named node.node simulator.short_sweep system.orders)
 
 understudy_stage(modules
-  actors.* admin.* api.* client.* containers.* coordination.* core.* examples.* fanout.* headers.*
-  hostile.* http.* json.* named.* node.* node_program.* observe.* options.* parts.* protocol.*
-  recovery.* replica.* roster.* security.* service.* status.* structures.* style.* testing.*
-  following.* support.* tools.* transport.* wire.*
+  actors.* admin.* api.* client.* containers.* coordination.* core.* examples.* fanout.* following.*
+  headers.* hostile.* http.* json.* named.* node.* node_program.node_service observe.* options.*
+  parts.* protocol.* recovery.* replica.* roster.* security.* service.* status.* structures.*
+  style.* support.* testing.* tools.* transport.* wire.*
   forwarding.exactly_once membership.evicting membership.monitor_walk membership.plan_walk
   storage.bit_flip storage.crash_matrix storage.disk_fault
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)
 
 understudy_stage(processes
-  deploy.* monitoring.* namespaces.* processes.*
-  example.blocked_service example.callers_service example.cluster_demo* example.job_service
-  example.daemon_service example.node.* example.orders.deployment example.worker_service)
+  deploy.* monitoring.* namespaces.* node_program.* processes.* system.*
+  example.cluster_demo* example.node.* named.few_threads node.layout_compilers
+  service.bad_day service.callers_service service.topics)
 
 # The tests of the released order services read the data that their releases have stored. This stage
 # has the oldest and the newest one, and `released` has the others.
 understudy_stage(manual
-  compile_fail.* docs.* example.* install.prefix install.starter
+  compile_fail.* docs.* example.* install.first_step install.prefix install.starter system.erasing
   compatibility.fifth_release_orders_test compatibility.eighth_release_orders_test)
 
-understudy_stage(load example.node.scale processes.overload processes.ways_to_wait)
-understudy_stage(released compatibility.*)
+understudy_stage(load node_program.scale service.overload service.ways_to_wait)
+understudy_stage(released compatibility.* odr.check system.orders_update system.ticket_shop)
 understudy_stage(packages install.*)
 understudy_stage(browser ui.*)
 understudy_stage(models model)
@@ -41,7 +41,7 @@ understudy_stage(headers compatibility.job_service_header_only)
 
 # The usual times above a minute, in seconds on an idle host with two slow processors.
 understudy_usual_time(150
-  docs.commands docs.tutorial example.cluster_demo.paused example.node.quiet_watcher
-  example.node.scale install.* processes.identity processes.ways_to_wait testing.seeds
-  ui.browser ui.chat compatibility.released_core compatibility.ticket_shop)
+  compatibility.released_core docs.commands docs.tutorial install.* node_program.quiet_watcher
+  node_program.scale processes.identity service.ways_to_wait system.paused_demo system.ticket_shop
+  testing.seeds ui.browser ui.chat)
 understudy_usual_time(300 install.consume_fetched install.fetched_manual model sweep)

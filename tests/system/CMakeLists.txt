@@ -16,9 +16,9 @@ endif()
 understudy_test(deploy.manifests "${tests}/deploy/manifests")
 understudy_test(monitoring.rules "${tests}/monitoring/rules")
 if(TARGET job_service)
-  understudy_test(example.job_service
+  understudy_test(system.job_service
     "${tests}/system/job_service" $<TARGET_FILE:job_service>)
-  set_tests_properties(example.job_service PROPERTIES RUN_SERIAL ON)
+  set_tests_properties(system.job_service PROPERTIES RUN_SERIAL ON)
   understudy_tests(test_bank understudy_compiled processes/bank_test.cpp)
   target_link_libraries(test_bank PRIVATE understudy::httplib)
   target_compile_definitions(test_bank PRIVATE "UNDERSTUDY_BANK_PROGRAM=\"$<TARGET_FILE:bank>\"")
@@ -27,9 +27,9 @@ if(TARGET job_service)
     add_executable(${name} ${name}.cpp)
     understudy_program(${name} understudy_public_code)
     target_link_libraries(${name} PRIVATE understudy::compiled_service)
-    understudy_test(example.${name} "${tests}/system/${name}" $<TARGET_FILE:${name}>)
+    understudy_test(system.${name} "${tests}/system/${name}" $<TARGET_FILE:${name}>)
   endforeach()
-  set_tests_properties(example.worker_service PROPERTIES PROCESSORS 2)
+  set_tests_properties(system.worker_service PROPERTIES PROCESSORS 2)
 endif()
 if(NOT TARGET node)
   return()
@@ -52,9 +52,9 @@ set_tests_properties(${lives} PROPERTIES RUN_SERIAL ON) # nodes need free proces
 if(TARGET orders)
   understudy_test(example.orders.bench
     orders_test "${PROJECT_SOURCE_DIR}/examples/orders/releases")
-  understudy_test(example.orders.kills
+  understudy_test(system.orders
     "${tests}/system/orders" $<TARGET_FILE:orders> ${nodectl})
-  understudy_test(example.orders.deployment
+  understudy_test(system.orders_deployment
     "${tests}/system/orders_deployment" $<TARGET_FILE:orders>)
 endif()
 
@@ -62,28 +62,28 @@ endif()
 add_executable(callers_service "${tests}/service/callers_service.cpp")
 understudy_program(callers_service understudy_public_code)
 target_link_libraries(callers_service PRIVATE understudy::compiled_service)
-understudy_test(example.callers_service
+understudy_test(service.callers_service
   "${tests}/service/callers_service" $<TARGET_FILE:callers_service> ${nodectl})
-understudy_test(processes.topics
+understudy_test(service.topics
   "${tests}/service/topics" $<TARGET_FILE:callers_service> ${nodectl})
-understudy_test(processes.ways_to_wait
+understudy_test(service.ways_to_wait
   "${tests}/service/ways_to_wait" ${node} $<TARGET_FILE:callers_service>)
 
 add_executable(bad_day_service "${tests}/service/bad_day_service.cpp")
 understudy_program(bad_day_service understudy_public_code)
 target_link_libraries(bad_day_service PRIVATE understudy::compiled_service)
-understudy_test(processes.bad_day
+understudy_test(service.bad_day
   "${tests}/service/bad_day" $<TARGET_FILE:bad_day_service> ${nodectl})
 
 add_executable(overload_service "${tests}/service/overload_service.cpp")
 understudy_program(overload_service understudy_public_code)
 target_link_libraries(overload_service PRIVATE understudy::compiled_service)
-understudy_test(processes.overload "${tests}/service/overload" $<TARGET_FILE:overload_service>)
-set_tests_properties(processes.overload PROPERTIES RUN_SERIAL ON)
+understudy_test(service.overload "${tests}/service/overload" $<TARGET_FILE:overload_service>)
+set_tests_properties(service.overload PROPERTIES RUN_SERIAL ON)
 
 add_executable(print_layouts "${tests}/node/print_layouts.cpp")
 understudy_program(print_layouts understudy_public_code)
-understudy_test(processes.layout_compilers
+understudy_test(node.layout_compilers
   "${tests}/node/layout_compilers" $<TARGET_FILE:print_layouts>)
 
 # tools/stages/compilers builds this service with three compilers.
@@ -94,16 +94,16 @@ target_link_libraries(mixed_service PRIVATE understudy::compiled_service)
 add_executable(few_threads "${tests}/named/few_threads.cpp")
 understudy_program(few_threads understudy_public_code)
 target_link_libraries(few_threads PRIVATE understudy_test_main)
-understudy_test(processes.few_threads few_threads)
+understudy_test(named.few_threads few_threads)
 
 # An update of a cluster that begins with table version 1.
 add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")
 understudy_program(node_1 understudy_public_code)
 target_link_libraries(node_1 PRIVATE understudy::compiled_service)
 target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
-understudy_test(example.node.update
+understudy_test(node_program.update
   "${tests}/node_program/update" $<TARGET_FILE:node_1> ${node} ${nodectl})
-understudy_test(example.node.update_with_work
+understudy_test(node_program.update_with_work
   "${tests}/node_program/update_with_work" ${node} ${nodectl})
 
 # The first command of the README, with fewer nodes.
@@ -113,20 +113,20 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   understudy_test(optimized.demo cluster_demo --strict --plain)
   set_tests_properties(optimized.demo PROPERTIES RUN_SERIAL ON)
 endif()
-understudy_test(example.cluster_demo.paused
+understudy_test(system.paused_demo
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
 understudy_test(ui.browser "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
 understudy_test(ui.chat "${tests}/ui/chat" $<TARGET_FILE:chat> $<TARGET_FILE:callers_service>)
-understudy_test(example.node.readers "${tests}/node_program/readers" ${node})
-understudy_test(example.node.openapi "${tests}/node_program/openapi" ${node})
+understudy_test(node_program.readers "${tests}/node_program/readers" ${node})
+understudy_test(node_program.openapi "${tests}/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser ui.chat PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS store scale quiet_watcher limits proxy)
-  understudy_test(example.node.${script} "${tests}/node_program/${script}" ${node})
+  understudy_test(node_program.${script} "${tests}/node_program/${script}" ${node})
 endforeach()
-set_tests_properties(example.node.scale PROPERTIES COST 100) # the longest test starts first
+set_tests_properties(node_program.scale PROPERTIES COST 100) # the longest test starts first
 # Each takes hundreds of megabytes at once, which a virtual machine may be slow to provide.
-set_tests_properties(example.node.scale processes.torture PROPERTIES RESOURCE_LOCK memory)
+set_tests_properties(node_program.scale processes.torture PROPERTIES RESOURCE_LOCK memory)
 
 foreach(script IN ITEMS broken_link cut_off_leader dead_caller seed_names zones)
   understudy_test(namespaces.${script} "${tests}/namespaces/${script}" ${node})
@@ -141,7 +141,7 @@ foreach(script IN ITEMS container systemd)
 endforeach()
 understudy_test(monitoring.scrape "${tests}/monitoring/scrape" ${node} ${nodectl})
 
-understudy_test(docs.erasing "${tests}/system/erasing" $<TARGET_FILE:chat> ${nodectl} ${node})
+understudy_test(system.erasing "${tests}/system/erasing" $<TARGET_FILE:chat> ${nodectl} ${node})
 
 # The shell commands and the scenario scripts of the manual.
 understudy_glob(pages "${PROJECT_SOURCE_DIR}" *.md docs/*.md docs/*/*.md tests/*/*.md)

@@ -119,7 +119,7 @@ if(TARGET orders)
     understudy_test(compatibility.${release}_orders_test
       ${release}_orders_test "${folder}/releases")
   endforeach()
-  understudy_test(compatibility.orders_update "${tests}/system/orders_update"
+  understudy_test(system.orders_update "${tests}/system/orders_update"
     $<TARGET_FILE:orders> $<TARGET_FILE:nodectl>
     $<TARGET_FILE:sixth_release_orders_service> $<TARGET_FILE:seventh_release_orders_service>)
 
@@ -127,7 +127,7 @@ if(TARGET orders)
   add_executable(ticket_shop "${tests}/compatibility/ticket_shop.cpp")
   understudy_program(ticket_shop understudy_public_code)
   target_link_libraries(ticket_shop PRIVATE understudy::compiled_service)
-  understudy_test(compatibility.ticket_shop "${tests}/system/ticket_shop"
+  understudy_test(system.ticket_shop "${tests}/system/ticket_shop"
     $<TARGET_FILE:ticket_shop> $<TARGET_FILE:nodectl>)
 endif()
 
@@ -143,4 +143,4 @@ add_dependencies(stage_manual own_names)
 understudy_released(header_only "${tests}/compatibility/first_release/smallest_cluster.cpp"
   understudy::understudy)
 target_compile_options(header_only PRIVATE "-include${understudy_every_header}")
-understudy_test(compatibility.odr "${tests}/odr/check" $<TARGET_OBJECTS:header_only>)
+understudy_test(odr.check "${tests}/odr/check" $<TARGET_OBJECTS:header_only>)

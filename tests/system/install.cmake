@@ -47,8 +47,9 @@ if(TARGET node)
   if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
     set(compiler "${CMAKE_CXX_COMPILER}")
   elseif(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
-    understudy_test(docs.first_step "${tests}/install/first_step")
-    set_tests_properties(docs.first_step PROPERTIES RUN_SERIAL ON) # it configures this build again
+    understudy_test(install.first_step "${tests}/install/first_step")
+    # It configures this build again.
+    set_tests_properties(install.first_step PROPERTIES RUN_SERIAL ON)
   endif()
   understudy_test(install.pkg_config "${tests}/install/pkg_config" "${stage}" "${compiler}")
   set_tests_properties(install.pkg_config PROPERTIES FIXTURES_REQUIRED stage)
