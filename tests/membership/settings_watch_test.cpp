@@ -44,4 +44,18 @@ TEST_CASE("a min_voters that nobody has chosen may differ from the cluster's") {
   CHECK(b.events(3, node_event::kind::settings_differ, errc::settings_differ) == 1);
 }
 
+TEST_CASE("a setting without a flag may differ from the cluster's, unless the program has set it") {
+  bench b;
+  b.start(bench::founder(1));
+  b.run(1s);
+  b.change(set_rules{{.sessions_max = 20}});
+  auto chosen = bench::options(3, {1});
+  chosen.rules.sessions_max = 30;
+  b.start(bench::options(2, {1}));
+  b.start(chosen);
+  b.run(1s);
+  CHECK(b.events(2, node_event::kind::settings_differ, errc::settings_differ) == 0);
+  CHECK(b.events(3, node_event::kind::settings_differ, errc::settings_differ) == 1);
+}
+
 } // namespace settings_watch_test

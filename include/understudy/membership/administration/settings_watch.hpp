@@ -28,8 +28,13 @@ public:
       return;
     seen_ = rules;
     auto own = options_->rules;
-    if (!options_->compares_min_voters)
-      own.min_voters = rules.min_voters;
+    // Only the numbers of voters have flags. Another setting counts if the program has chosen it.
+    settings::for_each_row([&](int, const char*, auto field, auto...) {
+      if (own.*field == settings{}.*field)
+        own.*field = rules.*field;
+    });
+    own.max_voters = options_->rules.max_voters;
+    own.min_voters = (options_->compares_min_voters ? options_->rules : rules).min_voters;
     if (auto text = difference(own, rules); !text.empty())
       out.tell(node_event{.what = node_event::kind::settings_differ,
                           .who = options_->self.id,
