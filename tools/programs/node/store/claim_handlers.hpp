@@ -53,7 +53,10 @@ public:
   }
 
   http_answer granted() override { return with_index(make_(jobs_), index_); }
-  http_answer missed() const override { return {.status = 204, .type = {}}; }
+  http_answer missed(bool has_hung_up) const override {
+    return has_hung_up ? error_answer("rejected", closed_connection)
+                       : http_answer{.status = 204, .type = {}};
+  }
   http_answer failed(const understudy::failure& why) const override {
     return error_answer(why, is_in_doubt_);
   }

@@ -39,13 +39,14 @@ public:
 
   http_answer granted() override { return with_index(lock_answer(newest_, at_), at_.index); }
 
-  http_answer missed() const override {
+  http_answer missed(bool has_hung_up) const override {
     if (newest_.what == verdict::key_exists)
       return error_answer("outcome_unknown", "another request of the session has got the lock");
-    return with_index(
-        error_answer("locked", "the wait or the session has ended before the lock was free, or a "
-                               "later request of the session has taken its place"),
-        at_.index);
+    const auto* why = has_hung_up
+                          ? closed_connection
+                          : "the wait or the session has ended before the lock was free, or a "
+                            "later request of the session has taken its place";
+    return with_index(error_answer("locked", why), at_.index);
   }
 
   http_answer failed(const understudy::failure& why) const override {
@@ -95,8 +96,9 @@ inline void wait_in_line(http_call& c, const key_value::enter_line& what) {
     const line_place place{
         what.key, session, {static_cast<std::uint64_t>(done->value.number)}, who.id, what.owner};
     if (*who.has_hung_up) // attending would take the place from a retry at another node
-      return api.store.submit(key_value::leave_line{place}, {}, lock_lines::place_lease,
-                              [to](const auto&) { to(error_answer("outcome_unknown")); });
+      return api.store.submit(
+          key_value::leave_line{place}, {}, lock_lines::place_lease,
+          [to](const auto&) { to(error_answer("outcome_unknown", closed_connection)); });
     api.waits->add(who,
                    {.lease = lock_lines::place_lease,
                     .wait = what.wait,

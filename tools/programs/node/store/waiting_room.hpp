@@ -32,6 +32,10 @@ using understudy::structures::holder_id;
 using understudy::structures::lease_call;
 using understudy::structures::lease_reply;
 
+/// A caller who has closed only its sending side still reads the response.
+inline constexpr auto closed_connection
+    = "the caller has closed its side of the connection; keep it open until the response";
+
 /// The commands and the responses of one wait.
 class awaited {
 public:
@@ -45,7 +49,7 @@ public:
   /// Returns the response after the newest command has got the lock or job.
   [[nodiscard]] virtual http_answer granted() = 0;
   /// Returns the response after the wait has ended, and has left nothing behind.
-  [[nodiscard]] virtual http_answer missed() const = 0;
+  [[nodiscard]] virtual http_answer missed(bool has_hung_up) const = 0;
   [[nodiscard]] virtual http_answer failed(const understudy::failure& why) const = 0;
 
   /// Returns true if a retry at another node takes the place in line over.
@@ -78,7 +82,7 @@ public:
   /// Waits as `terms` allow, and then calls `reply`.
   void add(const visitor& who, const understudy::structures::contender_terms& terms,
            std::shared_ptr<awaited> what, http_reply reply) {
-    waits_.emplace(who.id, open_wait{std::move(what), std::move(reply)});
+    waits_.emplace(who.id, open_wait{std::move(what), std::move(reply), who.has_hung_up});
     run([=](waiting_room& self) {
       self.pool_.add(who.id, terms, clock::now());
       if (*who.has_hung_up)
@@ -103,6 +107,7 @@ private:
   struct open_wait {
     std::shared_ptr<awaited> what;
     http_reply reply; ///< empty after the response
+    std::shared_ptr<const bool> has_hung_up;
     std::optional<clock::time_point> failing_since = {};
     std::optional<understudy::failure> trouble = {}; ///< the result of the newest command
     bool is_in_line = false;
@@ -217,7 +222,7 @@ private:
     else if (!continues && state.may_have_lease())
       respond(one, one.what->failed({understudy::errc::outcome_unknown}));
     else if (!continues)
-      respond(one, one.what->missed());
+      respond(one, one.what->missed(*one.has_hung_up));
     if (!continues)
       waits_.erase(who);
     return continues;
