@@ -5,14 +5,19 @@
 /// Checks the files of a service for `--check-config`. It opens no port and locks no directory, so
 /// it can run beside the node.
 
+#include <understudy/http/port_checks.hpp>
 #include <understudy/http/port_secrets.hpp>
 #include <understudy/service/admin_port.hpp>
+#include <understudy/storage/file_names.hpp>
+#include <understudy/storage/posix_directory.hpp>
 #include <understudy/transport/tcp_options.hpp>
 
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,6 +42,29 @@ namespace understudy::detail {
   return "is not for " + node.name + ", the name of this node; add it as a DNS name";
 }
 
+/// Returns true if it is certain that a process cannot listen at both addresses.
+[[nodiscard]] inline bool collide(const std::string& first, const std::string& second) {
+  web::complaint_list reported; // by the check of each option
+  const auto a = web::address_of({}, first, reported);
+  const auto b = web::address_of({}, second, reported);
+  const auto covers = [](const std::string& all, const std::string& one) {
+    const bool is_version_4 = one.find_first_not_of("0123456789.") == one.npos;
+    return all == one || (all == "0.0.0.0" && is_version_4)
+           || (all == "::" && one.find(':') != one.npos);
+  };
+  return a && b && a->port != 0 && a->port == b->port
+         && (covers(a->host, b->host) || covers(b->host, a->host));
+}
+
+/// Returns why the files in `directory` keep a node from using it; empty if they do not.
+[[nodiscard]] inline std::string complaint_about_content(const std::string& directory) {
+  const auto opened = storage::posix_directory::open(directory, storage::access::look);
+  if (!opened)
+    return {};
+  const auto files = storage::survey_of(**opened);
+  return !files && files.error().code == errc::storage_foreign ? files.error().detail : "";
+}
+
 /// Returns the faults that a valid command line would show only during or after the start.
 [[nodiscard]] inline std::vector<std::string> complaints_about_files(const node_options& node,
                                                                      const tcp_options& tcp,
@@ -56,11 +84,19 @@ namespace understudy::detail {
     if (web::port_secrets files{port}; files.load() && files.demands_tls())
       add(name + ("-certificate: " + port.certificate + ' '),
           files.certificate()->complaint_about_dates());
+  const std::array<std::pair<std::string, std::string>, 3> addresses{
+      {{"--listen", tcp.listen}, {"--http", ports.probes}, {"--admin", ports.listen}}};
+  for (auto one = addresses.begin(); one != addresses.end(); ++one)
+    for (const auto& [name, address] : std::span{addresses.begin(), one})
+      if (collide(address, one->second))
+        found.push_back(one->first + ' ' + one->second + " has the same port as " + name);
   if (tcp.certificates)
     add("--certificate: ", complaint_about_certificate(tcp, node));
   const auto& data = node.directory;
   if (!data.empty() && ::access(data.c_str(), R_OK | W_OK | X_OK) != 0)
     found.push_back("--data: this user cannot write to " + data);
+  else if (!data.empty())
+    add("--data: ", complaint_about_content(data));
   if (std::error_code why; !restore.empty() && std::filesystem::is_empty(data, why)
                            && node.expect <= 1 && ::access(restore.c_str(), R_OK) != 0)
     found.push_back("--restore: cannot read " + restore);
