@@ -59,4 +59,15 @@ TEST_CASE("an invalid token file is refused with the reason and without its cont
   CHECK(read(token, 0644).starts_with("has mode 0644"));
 }
 
+TEST_CASE("the error for a missing file shows its name, unless that may be a token") {
+  const auto error_for = [](const std::string& path) {
+    return understudy::web::read_token_file(path).error().detail;
+  };
+  for (const auto& mistake : {token, '/' + token, "Secret" + std::string(900, 'x')})
+    CHECK(error_for(mistake).find("Secret") == std::string::npos);
+  const test_support::scratch place;
+  for (const auto& path : {place.path("missing"), std::string{"admin.token"}})
+    CHECK(error_for(path).find(path) != std::string::npos);
+}
+
 } // namespace token_file_test

@@ -20,6 +20,7 @@
 #include <cstdlib>
 #include <iostream>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace nodectl {
@@ -30,6 +31,25 @@ std::size_t terminal_rows() {
   constexpr std::size_t usual = 24;
   ::winsize size{};
   return ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_row > 0 ? size.ws_row : usual;
+}
+
+/// A node reads its token files again, but nodectl reads once, and so can take a pipe.
+understudy::expected<std::vector<std::string>> read_tokens(const std::string& path) {
+  namespace web = understudy::web;
+  if (path.empty())
+    return std::vector<std::string>(1);
+  if (!understudy::detail::is_pipe(path))
+    return web::read_token_file(path);
+  return understudy::detail::read_whole_file(path, web::token_file_bytes_max)
+      .and_then(
+          [&](std::string content) { return web::detail::tokens_in(std::move(content), path); });
+}
+
+/// The kernel drops the signals for which process 1, as in a container, has no handler.
+void exit_on_signals() {
+  if (::getpid() == 1)
+    for (const int number : {SIGHUP, SIGINT, SIGTERM})
+      std::signal(number, [](int got) { std::_Exit(128 + got); });
 }
 
 exit_code execute(const options& told, admin_client& nodes) {
@@ -55,8 +75,7 @@ exit_code run(const options& told) {
               << " is a terminal; use a pipe or a FILE for a backup\n";
     return exit_code::bad_options;
   }
-  const auto tokens = told.token_file.empty() ? std::vector<std::string>(1)
-                                              : understudy::web::read_token_file(told.token_file);
+  const auto tokens = read_tokens(told.token_file);
   if (!tokens) {
     std::cerr << "nodectl: " << tokens.error().detail << '\n';
     return exit_code::bad_options;
@@ -80,6 +99,7 @@ exit_code run(const options& told) {
 
 int main(int argc, char** argv) {
   using namespace nodectl;
+  exit_on_signals();
   understudy::detail::fill_standard_streams();
   std::ios::sync_with_stdio(false); // otherwise a read error looks like the end of the input
   const auto line

@@ -6,6 +6,7 @@
 
 #include <understudy/core/text_file.hpp>
 #include <understudy/http/port_options.hpp>
+#include <understudy/http/token_file.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
 #include <filesystem>
@@ -37,14 +38,22 @@ inline void check_file(std::string_view option, const std::string& path, complai
     found.push_back(std::string{option} + ": the file " + in_quotes(path) + " does not exist");
 }
 
+inline void check_token_file(const std::string& option, const std::string& path,
+                             complaint_list& found) {
+  if (detail::may_be_token(path))
+    found.push_back(option + ": " + detail::hidden_token_path);
+  else
+    check_file(option, path, found);
+}
+
 /// Checks the options of a port, whose names begin with `prefix`.
 inline void check_port(const std::string& prefix, const port_options& port, complaint_list& found) {
   if (port.certificate.empty() != port.key.empty())
     found.push_back(prefix + "-certificate and " + prefix + "-key must be set together");
   check_file(prefix + "-certificate", port.certificate, found);
   check_file(prefix + "-key", port.key, found);
-  check_file(prefix + "-token-file", port.token_file, found);
-  check_file(prefix + "-read-token-file", port.read_token_file, found);
+  check_token_file(prefix + "-token-file", port.token_file, found);
+  check_token_file(prefix + "-read-token-file", port.read_token_file, found);
   if (!port.read_token_file.empty() && port.token_file.empty())
     found.push_back(prefix + "-read-token-file needs " + prefix
                     + "-token-file, or callers without a token could write");

@@ -10,8 +10,11 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <filesystem>
 #include <string>
 #include <string_view>
+#include <system_error>
+#include <utility>
 #include <vector>
 
 namespace understudy::web {
@@ -41,44 +44,63 @@ namespace detail {
   return text.substr(0, text.find_last_not_of(space) + 1);
 }
 
-} // namespace detail
+/// Returns true if `path` names no file, and may be a token that was put there by mistake.
+[[nodiscard]] inline bool may_be_token(const std::filesystem::path& path) {
+  std::error_code unknown;
+  const auto top_ends = path.native().find('/', 1);
+  const bool has_directory
+      = top_ends != std::string::npos
+        && std::filesystem::is_directory(path.native().substr(0, top_ends), unknown);
+  return !has_directory && !exists(path, unknown) && complaint_about_token(path.native()).empty();
+}
 
-/// Returns the tokens in a text file, one from each line that is not blank, and at least one. The
-/// file needs the mode of a key file. An error text names the file, and never contains a part of
-/// its content.
-[[nodiscard]] inline expected<std::vector<std::string>> read_token_file(const std::string& path) {
-  namespace security = security;
+inline constexpr auto hidden_token_path
+    = "the token file does not exist; its name is not shown, because it may be a token";
+
+/// Returns the tokens in the content of the file `path`.
+[[nodiscard]] inline expected<std::vector<std::string>> tokens_in(std::string content,
+                                                                  const std::string& path) {
   const auto invalid = [&](const std::string& why) {
     return security::detail::file_failure("token", path,
                                           why + "; create a token with: openssl rand -hex 32");
   };
-  const auto content = security::read_file("token", path, security::readable_by::this_process,
-                                           token_file_bytes_max);
-  if (!content)
-    return tl::unexpected{content.error()};
-  const auto text = understudy::decode_text(
-      {reinterpret_cast<const char*>(content->view().data()), content->size()});
+  const auto text = understudy::decode_text(std::move(content));
   if (!text)
     return invalid("is not text in UTF-8");
-  const auto all = detail::trimmed(*text);
+  const auto all = trimmed(*text);
   if (all.empty())
     return invalid("has no token");
   const bool has_several = all.find('\n') != all.npos;
   std::vector<std::string> tokens;
   std::string_view rest = *text;
   for (std::size_t number = 1; !rest.empty(); ++number) {
-    const auto line = detail::trimmed(understudy::take_line(rest));
+    const auto line = trimmed(understudy::take_line(rest));
     if (line.empty())
       continue;
     // A revoked token that was commented out would be valid with its `#`.
     const auto why = has_several && line.starts_with('#')
                          ? "begins with #, but a token file has no comments"
-                         : detail::complaint_about_token(line);
+                         : complaint_about_token(line);
     if (!why.empty())
       return invalid((has_several ? "line " + std::to_string(number) + ": " : "") + why);
     tokens.emplace_back(line);
   }
   return tokens;
+}
+
+} // namespace detail
+
+/// Returns the tokens in a text file, one from each line that is not blank, and at least one. The
+/// file needs the mode of a key file. An error text never contains a part of its content.
+[[nodiscard]] inline expected<std::vector<std::string>> read_token_file(const std::string& path) {
+  if (detail::may_be_token(path))
+    return fail(errc::invalid_option, detail::hidden_token_path);
+  const auto content = security::read_file("token", path, security::readable_by::this_process,
+                                           token_file_bytes_max);
+  if (!content)
+    return tl::unexpected{content.error()};
+  return detail::tokens_in({reinterpret_cast<const char*>(content->view().data()), content->size()},
+                           path);
 }
 
 } // namespace understudy::web

@@ -62,6 +62,11 @@ public:
     return {};
   }
 
+  /// Writes the appended bytes that are still in memory.
+  [[nodiscard]] expected<void> flush() {
+    return write(held_).map([&] { held_.clear(); });
+  }
+
   /// Returns the number of appended bytes.
   [[nodiscard]] std::uint64_t size() const { return written_ + held_.size(); }
 
@@ -136,10 +141,6 @@ private:
       content_ = std::move(named);
       has_name_ = true;
     });
-  }
-
-  expected<void> flush() {
-    return write(held_).map([&] { held_.clear(); });
   }
 
   expected<void> write(std::span<const std::byte> data) {

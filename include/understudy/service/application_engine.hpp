@@ -8,14 +8,15 @@
 #include <understudy/admin/exit_code.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/core/tools/system_calls.hpp>
+#include <understudy/recovery/piped_backup.hpp>
 #include <understudy/recovery/rebuild.hpp>
-#include <understudy/recovery/remains_image.hpp>
 #include <understudy/service/process.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/wire/polymorphic.hpp>
 
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <future>
 #include <iostream>
@@ -33,16 +34,19 @@ namespace understudy::detail {
 
 [[nodiscard]] inline expected<void> verify_backup(const service_options& o,
                                                   const application& what) {
-  const auto data = open_remains(o.verify);
+  if (o.verify == standard_stream && ::isatty(STDIN_FILENO) == 1)
+    return fail(errc::storage_failed, "the standard input is a terminal; use a pipe or a file");
+  const auto data = open_backup(o.verify, std::cin);
   expected<void> done;
   deep_stack::run([&] {
     replica state{what.machine().machine};
     done = data.and_then([&](const remains& all) {
-      return rebuild(all, o.verify, state, "state", {}, o.node.accept_types, check_of_kinds(o));
+      return rebuild(all, backup_name(o.verify), state, "state", {}, o.node.accept_types,
+                     check_of_kinds(o));
     });
   });
   if (done)
-    std::cout << o.verify << " is intact, and rebuilds the state up to entry "
+    std::cout << backup_name(o.verify) << " is intact, and rebuilds the state up to entry "
               << std::to_string(data->last().index.value) << '\n';
   return done;
 }
@@ -132,7 +136,11 @@ start_application(caf::actor_system& system, service_options options, const appl
                                                   const application& what) {
   if (!options.verify.empty()) {
     const auto good = verify_backup(options, what);
-    return good ? 0 : end_with(web::exit_code::undone, good.error().detail);
+    if (good)
+      return 0;
+    const bool is_unchecked = good.error().code == errc::storage_full;
+    return end_with(is_unchecked ? web::exit_code::cannot_start : web::exit_code::undone,
+                    good.error().detail);
   }
   if (const auto good = complete(options, what); !good)
     return end_with(web::exit_code::bad_options, good.error().detail);

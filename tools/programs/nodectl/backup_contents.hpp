@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/member_name.hpp>
+#include <understudy/recovery/piped_backup.hpp>
 #include <understudy/recovery/rebuild.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/replica/thrown_by.hpp>
@@ -15,7 +16,6 @@
 #include "../node/store/store_machine.hpp"
 #include "json_text.hpp"
 #include "progress_line.hpp"
-#include "standard_streams.hpp"
 #include "tables.hpp"
 
 #include <array>
@@ -80,9 +80,7 @@ namespace detail {
 backup_contents(const std::string& path, std::istream& in, std::ostream* terminal) {
   using node_program::store_machine;
   progress_line progress{terminal};
-  const auto data = path == standard_stream
-                        ? read_remains(in, progress.of("checking"))
-                        : understudy::open_remains(path, progress.of("checking"));
+  const auto data = understudy::detail::open_backup(path, in, progress.of("checking"));
   if (!data)
     return tl::unexpected{data.error()};
   understudy::replica state{understudy::make_port<store_machine>()};

@@ -259,9 +259,11 @@ private:
         = told_.replace ? understudy::if_exists::replace : understudy::if_exists::refuse;
     auto status = exit_code::unknown;
     for (const auto& at : places) {
-      understudy::remains_draft draft{uses_stream() ? temporary_path().string() : told_.file, then};
+      understudy::remains_draft draft{
+          uses_stream() ? understudy::detail::temporary_path().string() : told_.file, then};
       if (const auto done = draft.begin(); !done)
-        return refuse(done.error());
+        return refuse(uses_stream() ? understudy::detail::without_temporary_space(done.error())
+                                    : done.error());
       const auto data = receive(at, what, draft);
       if (!data)
         return refuse(data.error());
@@ -314,14 +316,17 @@ private:
 
   exit_code verify() {
     const auto contents = backup_contents(told_.file, in_, terminal_);
-    if (!contents)
-      return refuse(contents.error());
-    out_ << (uses_stream() ? "the standard input" : printable(told_.file)) << " is intact\n"
-         << *contents;
+    if (!contents) {
+      const auto status = refuse(contents.error());
+      return contents.error().code == understudy::errc::storage_full ? exit_code::unknown : status;
+    }
+    out_ << printable(understudy::detail::backup_name(told_.file)) << " is intact\n" << *contents;
     return exit_code::done;
   }
 
   exit_code restore() {
+    if (understudy::detail::is_pipe(told_.file)) // it is read twice
+      return refuse({understudy::errc::storage_failed, told_.file + ": restore needs a file"});
     if (const auto status = verify(); status != exit_code::done)
       return status;
     out_.flush();

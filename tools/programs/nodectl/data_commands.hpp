@@ -12,6 +12,7 @@
 #include "finish_update.hpp"
 #include "history.hpp"
 #include "options.hpp"
+#include "standard_streams.hpp"
 #include "tables.hpp"
 #include "topic_follower.hpp"
 
@@ -53,9 +54,7 @@ public:
         {"queues", &data_commands::list_queues}};
     try {
       (this->*all.at(told_.command))();
-      if (!out_.flush())
-        service_.refuse("cannot write to the standard output", exit_code::unknown);
-      return exit_code::done;
+      return out_.flush() ? exit_code::done : report_lost_output(err_, exit_code::unknown);
     } catch (const command_end& end) {
       return end.status;
     }

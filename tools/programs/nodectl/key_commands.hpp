@@ -15,6 +15,7 @@
 #include "key_watch.hpp"
 #include "node_asker.hpp"
 #include "options.hpp"
+#include "standard_streams.hpp"
 #include "tables.hpp"
 
 #include <cstddef>
@@ -203,10 +204,7 @@ private:
   }
 
   exit_code check_output() {
-    if (out_.flush())
-      return exit_code::done;
-    err_ << "nodectl: cannot write to the standard output\n";
-    return exit_code::no;
+    return out_.flush() ? exit_code::done : report_lost_output(err_, exit_code::no);
   }
 
   const options& told_;

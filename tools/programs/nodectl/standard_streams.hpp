@@ -2,50 +2,36 @@
 #pragma once
 
 /// \file
-/// Reads a backup from the standard input, and writes one to the standard output.
+/// Writes to the standard output, which may be a pipe.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/remains_draft.hpp>
+#include <understudy/recovery/piped_backup.hpp>
 #include <understudy/recovery/remains_encoder.hpp>
 #include <understudy/recovery/remains_format.hpp>
 #include <understudy/recovery/remains_image.hpp>
 
+#include "exit_code.hpp"
+#include <poll.h>
+#include <unistd.h>
+
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
-#include <cstdlib>
-#include <filesystem>
-#include <istream>
 #include <ostream>
-#include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace nodectl {
 
-/// The FILE that stands for the standard input or output.
-inline constexpr std::string_view standard_stream = "-";
+using understudy::detail::standard_stream;
 
-/// Returns the path for a draft that is never kept. The checks of a backup need a file.
-[[nodiscard]] inline std::filesystem::path temporary_path() {
-  const char* directory = std::getenv("TMPDIR");
-  return std::filesystem::path{directory && *directory ? directory : "/tmp"} / "nodectl-temporary";
-}
-
-/// Copies `in` to a temporary file, and verifies it as `open_remains` does.
-[[nodiscard]] inline understudy::expected<understudy::remains>
-read_remains(std::istream& in, const understudy::load_hook& on_loading) {
-  understudy::remains_draft draft{temporary_path(), understudy::if_exists::replace};
-  auto done = draft.begin();
-  for (std::vector<char> part(64 << 10); done && in;) {
-    in.read(part.data(), static_cast<std::streamsize>(part.size()));
-    done
-        = draft.append(std::as_bytes(std::span{part}.first(static_cast<std::size_t>(in.gcount()))));
-  }
-  if (in.bad())
-    return fail(understudy::errc::storage_failed, "cannot read the standard input");
-  return done.and_then([&] { return draft.verify("the standard input", on_loading); });
+/// Reports that the standard output has failed, and returns `status`. A reader such as `head` may
+/// leave early, so that ends as quietly as SIGPIPE would.
+[[nodiscard]] inline exit_code report_lost_output(std::ostream& err, exit_code status) {
+  if (::pollfd output{STDOUT_FILENO, 0, 0};
+      ::poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0)
+    return exit_code::reader_left;
+  err << "nodectl: cannot write to the standard output\n";
+  return status;
 }
 
 /// Passes the parts of a backup to the standard output.
