@@ -36,6 +36,12 @@ struct asking {
     return call_at(now);
   }
 
+  /// Wakes the contender whenever it asks for that before `end`.
+  void run_until(interval end) {
+    while (one.wake_time().value_or(instant::max()) < instant{end})
+      call_at(one.wake_time()->time_since_epoch());
+  }
+
   contender one;
 };
 
@@ -53,15 +59,20 @@ TEST_CASE_FIXTURE(asking, "a lease that may lapse continues only if the same clu
   one = contender{{1}, {.lease = 30s, .lapse_limit = 20s}, {}};
   call_at(0s);
   result_at(0s, holds);
-  REQUIRE(call_at(40s) == kind::renew);
+  run_until(40s);
+  REQUIRE(call_at(40s) == std::nullopt);
+  REQUIRE(result_at(40s, fail(errc::outcome_unknown)) == std::nullopt);
+  REQUIRE(call_at(41s) == kind::renew);
   CHECK(one.held_until() == instant{27s});
-  CHECK(one.wake_time() == instant{47s});
   SUBCASE("in time") {
+    run_until(46s);
     result_at(46s, holds);
-    CHECK(one.held_until() == instant{67s});
+    CHECK(one.held_until() == instant{68s});
     return;
   }
   SUBCASE("too late") {
+    run_until(47s);
+    CHECK(one.wake_time() == instant{47s});
     result_at(47s, holds);
   }
   SUBCASE("after its end") {
@@ -70,6 +81,26 @@ TEST_CASE_FIXTURE(asking, "a lease that may lapse continues only if the same clu
   SUBCASE("after a restore") {
     result_at(41s, lease_reply{holds.token, false, {std::uint64_t{1} << 40}});
   }
+  CHECK(one.state() == phase::lost);
+}
+
+TEST_CASE_FIXTURE(asking, "a pause of the process extends the time to confirm, but not the lease") {
+  one = contender{{1}, {.lease = 30s, .lapse_limit = 20s}, {}};
+  call_at(0s);
+  result_at(0s, holds);
+  SUBCASE("between two renewals") {
+    run_until(5s);
+    REQUIRE(call_at(1h) == kind::renew);
+    CHECK(one.held_until() == instant{27s});
+  }
+  SUBCASE("before the reply to a renewal") {
+    run_until(11s);
+    REQUIRE(result_at(1h, holds) == kind::renew);
+    CHECK(one.held_until() == instant{37s});
+  }
+  run_until(1h + 20s);
+  CHECK(one.state() == phase::holding);
+  run_until(1h + 47s);
   CHECK(one.state() == phase::lost);
 }
 

@@ -145,6 +145,34 @@ TEST_CASE_FIXTURE(loaded, "handle_limit begins with the handler") {
   CHECK(warnings_with("it has exceeded handle_limit") == 1);
 }
 
+TEST_CASE_FIXTURE(loaded, "handle_limit leaves out the time in which the process stood still") {
+  has_threads = false;
+  start_host();
+  post("k/a");
+  const auto run_awake = [this](interval length) {
+    for (const auto end = time() + length; time() < end;)
+      pass(std::min(host->step_and_skip_pause(time()), end) - time());
+  };
+  SUBCASE("before the handler") {
+    run_awake(1s);
+    pass(45s);
+    actors.at("k/a")->began = time();
+  }
+  SUBCASE("three times in the handler, which has waited for a thread") {
+    run_awake(10s);
+    actors.at("k/a")->began = time();
+    for (int i = 0; i < 3; ++i) {
+      run_awake(100ms);
+      pass(45s);
+    }
+  }
+  run_awake(28s);
+  CHECK(warnings.empty());
+  CHECK_FALSE(unfit);
+  run_awake(3s);
+  CHECK(warnings_with("it has exceeded handle_limit") == 1);
+}
+
 TEST_CASE_FIXTURE(loaded, "a host stays while any of its handlers makes progress") {
   start_host();
   post("k/a");

@@ -94,6 +94,45 @@ TEST_CASE("a deadline expires on time in an idle cluster, and then the ticks sto
   run.check_all();
 }
 
+TEST_CASE("log time stops while all nodes are paused") {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    CAPTURE(seed);
+    cluster run{seed};
+    run.write(alarms::set{5s});
+    for (const auto node : run.nodes())
+      run.pause(node);
+    run.submit(run.client, alarms::set{1h}); // the leader finds it when it continues
+    run.run_for(7s);
+    for (const auto node : run.nodes())
+      run.resume(node);
+    run.run_for(4s);
+    CHECK(run.data().rung.empty());
+    run.run_for(3s);
+    CHECK(run.data().rung.size() == 1);
+    run.check_all();
+  }
+}
+
+TEST_CASE("the only node leaves a pause out of log time, but expires a deadline if it is slow") {
+  testing::simulation<alarms> run{{}, 1};
+  const auto only = run.found("a");
+  run.run_for(1s);
+  run.submit(only, alarms::set{5s});
+  const auto stand_still = [&](interval length) {
+    run.run_for(1ms);
+    run.pause(only);
+    run.run_for(length);
+    run.resume(only);
+  };
+  run.run_for(100ms);
+  stand_still(45s);
+  run.run_for(100ms);
+  CHECK(run.machine(only).rung.empty());
+  for (int i = 0; i < 20; ++i)
+    stand_still(1s);
+  CHECK(run.machine(only).rung.size() == 1);
+}
+
 TEST_CASE("a new leader continues a deadline, neither early nor from its beginning") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     CAPTURE(seed);

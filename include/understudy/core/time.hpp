@@ -70,7 +70,7 @@ private:
 
 /// Replicated time: the total time for which the cluster has had a leader since its founding.
 ///
-/// It never jumps and never goes back. It pauses while there is no leader.
+/// It never jumps and never goes back. It pauses while no leader runs.
 struct log_time {
   interval since_founding{0};
 

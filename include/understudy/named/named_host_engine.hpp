@@ -148,7 +148,7 @@ public:
 
 private:
   instant step(instant now) override {
-    const auto wake = host_->has_ended() ? instant::max() : host_->step(now);
+    const auto wake = host_->has_ended() ? instant::max() : host_->step_and_skip_pause(now);
     if (host_->has_ended())
       quit(as_caf_error({errc::rejected, "the lease has ended"}));
     return wake;

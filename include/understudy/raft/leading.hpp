@@ -39,9 +39,10 @@ public:
   leading(core_state& state, become_leader how, instant now)
       : lease_{state.log.last().index.next()}, turns_{now},
         expired_at_{now - state.log.last_stamp().since_founding % sweep_period(state)}, since_{now},
-        time_base_{state.log.last_stamp()}, first_index_{state.log.last().index.next()},
-        weighed_through_{state.commit()}, uncommitted_bytes_{state.log.bytes_above(state.commit())},
-        had_vote_{state.holds_seat()}, is_stopgap_{!how.by_transfer && state.is_loading()} {
+        ran_at_{now}, founded_at_{now - state.log.last_stamp().since_founding},
+        first_index_{state.log.last().index.next()}, weighed_through_{state.commit()},
+        uncommitted_bytes_{state.log.bytes_above(state.commit())}, had_vote_{state.holds_seat()},
+        is_stopgap_{!how.by_transfer && state.is_loading()} {
     choose_peers(state, now); // before the entry, so that the first message carries it
     append(share(no_op{}), state, now);
     replication_.hurry_through(first_index_);
@@ -186,6 +187,7 @@ public:
   // -- time, and the end of a batch ---------------------------------------------------------
 
   void wake(core_state& state, instant now, outbox& out) {
+    skip_pause(state, now);
     if (transfer_.active() && now >= transfer_.until())
       end_transfer(state, now, out);
     if (!in_contact_with_quorum(state, now))
@@ -198,6 +200,7 @@ public:
   }
 
   void settle(core_state& state, instant now, outbox& out) {
+    skip_pause(state, now);
     commit(state);
     if (state.newest().content->joint()) {
       continue_change(state, now);
@@ -243,8 +246,8 @@ public:
   /// Returns the index of the first entry of this leader's term.
   [[nodiscard]] log_index first_index() const { return first_index_; }
 
-  /// Returns the time on this node's clock at which log time was 0.
-  [[nodiscard]] instant founded_at() const { return since_ - time_base_.since_founding; }
+  /// Returns the time on this node's clock from which log time counts. A pause moves it.
+  [[nodiscard]] instant founded_at() const { return founded_at_; }
 
   /// Returns true if the lease holds, so that reads need no round.
   [[nodiscard]] bool leased(const core_state& state, instant now) const {
@@ -302,13 +305,22 @@ private:
   /// Minimum time between ticks. It bounds the work of a deadline that is always due.
   static constexpr interval tick_pause = std::chrono::milliseconds{10};
 
+  /// Leaves a pause of this leader out of log time, because no owner could renew anything in it.
+  /// The core wakes at each heartbeat, so an idle leader has no such gap. A part of each gap
+  /// counts, so that deadlines still pass under a leader that is always late.
+  void skip_pause(const core_state& state, instant now) {
+    if (const auto gap = now - std::exchange(ran_at_, now);
+        gap > state.options.election_timeout_max)
+      founded_at_ += gap - state.options.election_timeout_min;
+  }
+
   /// Returns when to append the `no_op` that the state machine needs. Only one is under way at a
   /// time, because it changes the deadlines.
   [[nodiscard]] instant next_tick(const core_state& state) const {
     if (!state.tick_at || state.applied < std::max(first_index_, tick_index_)
         || state.machine_failed || transfer_.active() || !replication_.can_store(state))
       return instant::max();
-    return std::max(since_ + (*state.tick_at - time_base_), ticked_at_ + tick_pause);
+    return std::max(founded_at_ + state.tick_at->since_founding, ticked_at_ + tick_pause);
   }
 
   void tick(core_state& state, instant now) {
@@ -322,7 +334,8 @@ private:
 
   void append(std::shared_ptr<const payload>&& what, core_state& state, instant now) {
     // Log time continues from the end of the log, at the pace of this leader's clock.
-    const auto stamp = std::max(state.log.last_stamp(), time_base_ + (now - since_));
+    skip_pause(state, now);
+    const auto stamp = std::max(state.log.last_stamp(), log_time{now - founded_at_});
     entry e{state.log.last().index.next(), state.term(), stamp, std::move(what)};
     uncommitted_bytes_ += e.weight_bytes();
     state.append(std::move(e));
@@ -584,7 +597,8 @@ private:
   instant ticked_at_ = {};    ///< time of the last tick
   log_index tick_index_;      ///< index of the last tick
   instant since_;             ///< time of this node's election
-  log_time time_base_;        ///< log time at the election
+  instant ran_at_;            ///< time of this leader's newest step
+  instant founded_at_;        ///< log time is the time since then
   log_index first_index_;     ///< index of the first entry of this term
   log_index weighed_through_; ///< the last entry that `uncommitted_bytes_` excludes
   std::size_t uncommitted_bytes_;

@@ -16,6 +16,7 @@
 #include <understudy/core/time.hpp>
 #include <understudy/following/error_table.hpp>
 #include <understudy/structures/lease.hpp>
+#include <understudy/structures/pause_watch.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -34,7 +35,8 @@ struct contender_terms {
   std::optional<interval> timeout = {};
   bool gives_way = true; ///< false for a lease that repeated calls do not renew
   /// Time after `held_until` for which a holder still tries to renew its lease. A reply with the
-  /// same token proves that no other holder has had the lease meanwhile.
+  /// same token proves that no other holder has had the lease meanwhile. A pause of this process
+  /// does not count.
   interval lapse_limit{0};
 };
 
@@ -139,7 +141,8 @@ public:
   [[nodiscard]] std::optional<instant> wake_time(bool may_call = true) const {
     if (phase_ == phase::lost || phase_ == phase::ended)
       return std::nullopt;
-    return sent_at_ || !may_call ? end_of_phase() : std::min(end_of_phase(), send_at_);
+    const auto next = may_lapse() ? std::min(end_of_phase(), pauses_.wake_time()) : end_of_phase();
+    return sent_at_ || !may_call ? next : std::min(next, send_at_);
   }
 
   [[nodiscard]] bool has_call_due(instant now) const {
@@ -181,7 +184,7 @@ public:
       return on_failure(result.error(), now);
     last_failure_ = {};
     pause_ = pause_min;
-    if (follows_restore(result->index) && phase_ == phase::holding && lapse_limit_ > interval{0})
+    if (follows_restore(result->index) && may_lapse())
       give_up({errc::rejected, "the cluster was restored"}, now);
     index_ = result->index;
     if (phase_ == phase::waiting)
@@ -236,9 +239,11 @@ private:
     return result ? result->waits || result->token.value != 0 : !is_final(result.error().code);
   }
 
-  [[nodiscard]] instant end_of_phase() const {
-    return phase_ == phase::holding ? limit_ + lapse_limit_ : limit_;
+  [[nodiscard]] bool may_lapse() const {
+    return phase_ == phase::holding && lapse_limit_ > interval{0};
   }
+
+  [[nodiscard]] instant end_of_phase() const { return may_lapse() ? confirm_by_ : limit_; }
 
   /// A restored log skips more than 2^32 indexes. It may lack the end of a lease that has lapsed.
   [[nodiscard]] bool follows_restore(log_index index) const {
@@ -246,6 +251,8 @@ private:
   }
 
   void enforce_limit(instant now) {
+    if (may_lapse())
+      confirm_by_ += pauses_.look(now);
     if (phase_ == phase::releasing && !sent_at_ && !may_have_lease_)
       phase_ = phase::ended;
     if (now < end_of_phase())
@@ -288,6 +295,7 @@ private:
 
   void hold_from(instant sent) {
     limit_ = sent + reliable_part(lease_from(sent));
+    confirm_by_ = std::max(confirm_by_, limit_ + lapse_limit_); // `sent` can precede a pause
     send_at_ = sent + lease_ < hold_until_ ? sent + lease_ / 3 : instant::max();
   }
 
@@ -329,6 +337,8 @@ private:
   instant limit_; ///< the end of the wait, of the lease, or of the release
   instant wait_until_ = {};
   interval lapse_limit_{0};
+  instant confirm_by_ = instant::min(); ///< the end of a lapse. It never extends `held_until`
+  detail::pause_watch pauses_{std::chrono::seconds{1}};
   instant hold_until_ = instant::max();
   instant granted_at_ = {};
   instant send_at_;                     ///< the time of the next call

@@ -144,8 +144,9 @@ private:
   void step() {
     if (is_dead_)
       return;
-    auto wake = std::min(sender.step(now()),
-                         host && !host->has_ended() ? host->step(now()) : instant::max());
+    auto wake
+        = std::min(sender.step(now()),
+                   host && !host->has_ended() ? host->step_and_skip_pause(now()) : instant::max());
     if (host && host->has_ended())
       end_host();
     runner_.on_time(now());

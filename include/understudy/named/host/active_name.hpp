@@ -106,6 +106,7 @@ struct active_name {
   name_phase in = name_phase::idle;
   instant since = {};    ///< in the phase `backing_off`: its end
   std::size_t asked = 0; ///< its position in the open call of its phase, from 1
+  interval paused{0};    ///< time for which the process stood still during its running handler
   bool is_always_on = false;
   std::unique_ptr<mail::activation> actor = nullptr;
   generation actor_number = {};

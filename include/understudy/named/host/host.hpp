@@ -19,6 +19,7 @@
 #include <understudy/named/host/results.hpp>
 #include <understudy/named/host/scheduler.hpp>
 #include <understudy/named/host/trials.hpp>
+#include <understudy/structures/pause_watch.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -74,6 +75,16 @@ public:
     if (what.what == node_event::kind::machine_failed)
       in_.calls.on_machine_stopped();
     ends_.on_event(what, in_.calls.index(), now);
+  }
+
+  /// Replaces `step` for a driver whose clock continues while its process stands still.
+  [[nodiscard]] instant step_and_skip_pause(instant now) {
+    if (const auto length = pauses_.look(now); length > interval{0})
+      life_.skip_pause(length, now);
+    const auto wake = step(now);
+    const auto limited
+        = names_.count(detail::name_phase::running) + names_.count(detail::name_phase::stopping);
+    return limited > 0 ? std::min(wake, pauses_.wake_time()) : wake;
   }
 
   [[nodiscard]] instant step(instant now) {
@@ -175,6 +186,8 @@ private:
   detail::host_declaration declaration_{in_};
   detail::host_update update_{in_};
   detail::end_reporter ends_{in_.calls, {in_.token, in_.terms.origin}};
+  detail::pause_watch pauses_{std::clamp<interval>(
+      in_.terms.handle_limit / 20, std::chrono::milliseconds{10}, std::chrono::milliseconds{500})};
   std::optional<std::uint64_t> lapses_;
   instant held_since_ = {}; ///< the end of the newest lapse
 };

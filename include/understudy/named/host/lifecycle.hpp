@@ -202,6 +202,17 @@ public:
     each_overdue(pausing, restart_pause, [&](name_place one) { names_.move(one, loading, now); });
   }
 
+  /// Leaves a pause of the process, which has just ended, out of `handle_limit`.
+  void skip_pause(interval length, instant now) {
+    progress_at_ = std::min(progress_at_ + length, now);
+    for (const auto in : {running, stopping})
+      for (auto& one : names_.list(in))
+        one.since = std::min(one.since + length, now);
+    for (auto& one : names_.list(running))
+      if (const auto began = one.actor->times(now).began)
+        one.paused = std::min(one.paused + length, now - *began);
+  }
+
   [[nodiscard]] instant wake_time() const {
     const auto& terms = in_.terms;
     return std::min({names_.end_of(backing_off, {}), names_.end_of(idle, terms.idle_limit),
@@ -257,8 +268,8 @@ private:
   void on_overdue(name_place one, instant now) {
     const auto limit = in_.terms.handle_limit;
     const auto began = one->actor->times(now).began;
-    if (began && *began + limit > now)
-      return names_.postpone(one, *began);
+    if (began && *began + one->paused + limit > now)
+      return names_.postpone(one, *began + one->paused);
     lacks_threads_ = lacks_threads_ || (!began && one->is_new && progress_at_ + limit <= now);
     discard(one, "it has exceeded handle_limit", now);
   }

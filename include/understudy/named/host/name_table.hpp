@@ -89,6 +89,7 @@ public:
     one->in = to;
     one->since = since;
     one->asked = 0;
+    one->paused = {};
     tally(*one, 1);
     list_of(*one).splice(list_of(*one).end(), from, one);
     if (to == backing_off)
