@@ -871,6 +871,14 @@ TEST_CASE("health tells a healthy cluster from a weakened one and from one witho
   CHECK(health_of({}).status == exit_code::unknown);
 }
 
+TEST_CASE("the status shows the share of each host of named actors") {
+  auto ann = status_of("11", "ann", "leader");
+  CHECK_FALSE(says(status_table({ann}), "slots"));
+  ann["slots"] = 200;
+  ann["members"][1]["report"] = {{"slots", 56}};
+  CHECK(says(status_table({ann}), "slots of named actors: ann 200, bob 56\n"));
+}
+
 TEST_CASE("the status names the members without a directory") {
   auto ann = status_of("11", "ann", "leader");
   CHECK_FALSE(says(status_table({ann}), "directory"));

@@ -170,6 +170,21 @@ TEST_CASE_FIXTURE(hosting, "blocking handlers fill their pool, and other handler
   }));
 }
 
+TEST_CASE_FIXTURE(hosting, "the metrics and the status show the share of a host") {
+  const auto shows = [](const named_host& of, double slots) {
+    const auto all = of.metrics();
+    return std::get<double>(metric_of(all, "understudy_named_slots").samples.at(0).value) == slots;
+  };
+  const auto one = host(hooks(hangs, {}));
+  const auto other = host(hooks(hangs, {}));
+  CHECK(eventually(
+      [&] { return shows(one, 128) && shows(other, 128) && first.status().named_slots == 256; }));
+  other.stop().wait();
+  CHECK(eventually([&] { return shows(one, 256) && shows(other, 0); }));
+  one.stop().wait();
+  CHECK(eventually([&] { return first.status().named_slots == 0; }));
+}
+
 TEST_CASE_FIXTURE(hosting, "no other code of an actor runs beside its blocking handler") {
   const auto found = std::make_shared<std::promise<executor>>();
   const auto part = host(hooks(hangs, {}, [found, this](self_ptr self) {

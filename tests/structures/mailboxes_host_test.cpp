@@ -105,7 +105,7 @@ TEST_CASE_FIXTURE(hosting, "a surplus slot serves until none of its handlers run
   post(names[0]);
   const auto other = apply(mail::join{{2}, 1h});
   run();
-  run(20s);
+  run(2s);
   post(names[1]);
   post(names[1]);
   for (const auto& name : names) {

@@ -21,6 +21,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdlib>
 #include <string>
 #include <variant>
 #include <vector>
@@ -49,6 +50,9 @@ namespace understudy::web {
     for (const auto& one : report.decisions)
       if (one.text.starts_with(reported_decision::remark))
         row["report"]["remarks"].push_back(one.text.substr(reported_decision::remark.size()));
+      else if (one.text.starts_with(reported_decision::share))
+        row["report"]["slots"]
+            = std::strtoul(one.text.c_str() + reported_decision::share.size(), nullptr, 10);
   }
   return status;
 }

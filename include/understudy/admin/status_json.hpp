@@ -115,6 +115,7 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"update_steps", s.update_steps},
       {"remarks", s.remarks},
       {"service_version", s.service_version},
+      {"slots", s.named_slots},
       {"zones", detail::as_json(s.zones)},
       {"members", std::move(members)},
       {"source", detail::as_text(s.source)},

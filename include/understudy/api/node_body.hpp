@@ -95,6 +95,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
   void note_service(bool draining, const std::string& application_problem) const;
   /// Replaces the remarks of one host of named actors in the status.
   void note_host(const void* host, std::vector<std::string> remarks, bool has_one_version) const;
+  /// Reports that the number of slots of one host of named actors has changed.
+  void note_slots(std::size_t before, std::size_t now) const;
   /// Returns null for a client.
   [[nodiscard]] std::shared_ptr<detail::state_checks> checks() const;
 

@@ -28,6 +28,8 @@ struct page_urls {
 struct reported_decision {
   /// Begins a remark of the member's status. It travels as a decision, which all releases can read.
   static constexpr std::string_view remark = "remark: ";
+  /// Precedes `node_status::named_slots`, which also travels as a decision.
+  static constexpr std::string_view share = "slots of named actors: ";
 
   interval age{0};
   std::string text = {};

@@ -46,6 +46,7 @@ public:
 
   std::atomic<std::size_t> actors = 0;
   std::atomic<std::size_t> blocking = 0; ///< handlers that have a thread of the pool
+  std::atomic<std::size_t> slots = 0;    ///< of the host
 
 private:
   mutable std::mutex mutex_;
@@ -68,6 +69,8 @@ using counts_by_kind = std::map<std::string, std::shared_ptr<const kind_counts>>
                   "time from the start of a handler until its result"};
   metric blocked{"understudy_named_blocking_handlers{kind}", gauge, "handlers",
                  "blocking handlers that have a thread, of at most threads_max"};
+  metric slots{"understudy_named_slots{kind}", gauge, "slots",
+               "slots of names that this process hosts, of 256"};
   for (const auto& [name, counts] : kinds) {
     const auto seen = counts->read();
     actors.samples.push_back({{name}, counts->actors.load()});
@@ -77,8 +80,9 @@ using counts_by_kind = std::map<std::string, std::shared_ptr<const kind_counts>>
     waits.samples.push_back({{name}, seen.waits});
     handling.samples.push_back({{name}, seen.handling});
     blocked.samples.push_back({{name}, counts->blocking.load()});
+    slots.samples.push_back({{name}, counts->slots.load()});
   }
-  return {actors, errors, outcomes, waits, handling, blocked};
+  return {actors, errors, outcomes, waits, handling, blocked, slots};
 }
 
 } // namespace understudy::structures::detail

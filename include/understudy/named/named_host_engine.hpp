@@ -139,6 +139,7 @@ public:
   void on_exit() override {
     host_.reset();
     show({});
+    show_share(0);
     plan_ = nullptr;
     stay_ = nullptr;
     driving_actor::on_exit();
@@ -211,6 +212,14 @@ private:
       source.body->note_host(this, remarks, resets_.until > 0);
   }
 
+  void show_share(std::size_t slots) override {
+    if (slots == slots_)
+      return;
+    for (const auto& [name, one] : plan_->kinds)
+      one.counts->slots = slots;
+    source.body->note_slots(std::exchange(slots_, slots), slots);
+  }
+
   [[nodiscard]] std::uint32_t cluster_version() const override {
     return source.body->service_version();
   }
@@ -246,6 +255,7 @@ private:
   /// Each named actor has a copy until its end, which follows that of its blocking handler.
   std::shared_ptr<const void> stay_ = source.body->guests->begin_stay();
   field_resets resets_;
+  std::size_t slots_ = 0; ///< as in the metrics and the status
   std::optional<mail::host> host_;
 };
 

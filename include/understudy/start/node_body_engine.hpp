@@ -154,6 +154,11 @@ UNDERSTUDY_SEAM void node_body::note_host(const void* host, std::vector<std::str
   });
 }
 
+UNDERSTUDY_SEAM void node_body::note_slots(std::size_t before, std::size_t now) const {
+  shared->board.update(
+      [&](status_notes& notes) { notes.named_slots = notes.named_slots - before + now; });
+}
+
 UNDERSTUDY_SEAM std::shared_ptr<detail::state_checks> node_body::checks() const {
   return shared->checks;
 }

@@ -69,6 +69,9 @@ namespace detail {
   for (const auto& one : status.remarks)
     if (report.decisions.size() < decisions_max / 2 && one != report.problem)
       report.decisions.push_back({{}, std::string{reported_decision::remark} + one.substr(0, 500)});
+  if (status.named_slots > 0)
+    report.decisions.push_back(
+        {{}, std::string{reported_decision::share} + std::to_string(status.named_slots)});
   const auto& lines = seats.journal().lines();
   for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)
     if (auto text = sentence_of(*i); !text.empty())

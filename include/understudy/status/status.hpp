@@ -175,7 +175,8 @@ struct node_status {
   std::vector<std::string_view> refused_renewals = {};
   /// The time of the newest sync while this node's disk is slow or hangs, and otherwise 0.
   std::chrono::milliseconds slow_sync_time{0};
-  bool electing = false; ///< the node knows no leader, although a majority of the voters runs
+  bool electing = false;       ///< the node knows no leader, although a majority of the voters runs
+  std::size_t named_slots = 0; ///< the share of this node's hosts in the 256 slots of named actors
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }

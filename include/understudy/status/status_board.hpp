@@ -93,6 +93,7 @@ struct status_notes {
   cluster_id called_cluster = {};    ///< of a client
   std::uint32_t applied_version = 0; ///< of the state machine, at the last applied entry
   bool sees_election = false;        ///< as in `puller`
+  std::size_t named_slots = 0;       ///< of all hosts of named actors at this node
 };
 
 namespace detail {
@@ -206,6 +207,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   const auto& core = notes.core;
   const auto& roster = *core.committed.content;
   s.cluster = roster.cluster;
+  s.named_slots = notes.named_slots;
   s.rules = roster.rules;
   s.machine_version = roster.machine_version;
   s.protocol_version = roster.protocol_version;

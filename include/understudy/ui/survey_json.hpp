@@ -77,6 +77,8 @@ using json = nlohmann::ordered_json;
   std::vector<reported_decision> lines;
   for (const auto& [id, report] : all.reports)
     lines.insert(lines.end(), report.decisions.begin(), report.decisions.end());
+  std::erase_if(lines,
+                [](const auto& one) { return one.text.starts_with(reported_decision::share); });
   std::ranges::stable_sort(lines, {}, &reported_decision::age);
   const auto repeats = [](const auto& a, const auto& b) { return a.text == b.text; };
   lines.erase(std::unique(lines.begin(), lines.end(), repeats), lines.end());

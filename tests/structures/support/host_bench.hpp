@@ -146,6 +146,7 @@ public:
   }
   void warn(const std::string& line) override { warnings.push_back(line); }
   [[nodiscard]] std::uint32_t cluster_version() const override { return is_on_client ? 0 : used; }
+  void show_share(std::size_t slots) override { share = slots; }
   void probe_threads() override { is_probed = true; }
   [[nodiscard]] structures::detail::lease_state lease() const override { return own_lease; }
   void record(const mail::timed_work&, const structures::detail::attempt_record& what) override {
@@ -181,6 +182,7 @@ public:
   std::uint64_t lag = 0;      ///< entries by which the replies to queries are older than the log
   bool is_on_client = false;
   std::uint32_t used = 1; ///< the version of the service
+  std::size_t share = 0;  ///< the slots that the host reports
   int pool_places = 0;
   int oversized = 0; ///< commands
   std::optional<unfitness> unfit;

@@ -219,6 +219,19 @@ struct member_view {
   return lines;
 }
 
+/// Returns a line with the share of each member in the named actors, if any member has a share.
+[[nodiscard]] inline std::string slots_line(const nlohmann::json& best,
+                                            const std::vector<nlohmann::json>& all) {
+  std::string shares;
+  for (const auto& m : items_in(best, "members")) {
+    const auto view = view_of(m, all);
+    const auto& known = view.own.is_null() ? view.report : view.own;
+    if (number_in(known, "slots") > 0)
+      shares += (shares.empty() ? "" : ", ") + called(m) + ' ' + text_in(known, "slots");
+  }
+  return shares.empty() ? shares : "slots of named actors: " + shares + '\n';
+}
+
 /// Returns a line with the members whose data ends with their process, if there are any.
 [[nodiscard]] inline std::string memory_line(const nlohmann::json& status) {
   std::string names;
@@ -306,7 +319,7 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
       if (text_in(d, "id") != text_in(s, "id"))
         text += called(s) + " differs from " + called(d) + " in entries " + text_in(d, "first")
                 + " to " + text_in(d, "last") + '\n';
-  text += detail::memory_line(best) + detail::survival_line(best);
+  text += detail::slots_line(best, all) + detail::memory_line(best) + detail::survival_line(best);
   if (const auto zone = text_in(best, "leader_zone"); !zone.empty())
     text += "the leader should be in " + zone + '\n';
   for (const auto& wish : detail::texts_in(best, "unmet_wishes"))

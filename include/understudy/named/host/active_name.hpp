@@ -41,13 +41,14 @@ struct name_phases {
 
     running,
     backing_off, ///< after a failed attempt, in version 1 of `mailboxes`
+    withheld,    ///< as `waiting`, but outside of its lane while its slot drains
   };
 };
 
 using name_phase = name_phases::name_phase;
 
 inline constexpr std::size_t lane_phase_count = 4;
-inline constexpr std::size_t phase_count = 16;
+inline constexpr std::size_t phase_count = 17;
 
 /// Time for which one round of handlers may occupy each thread of CAF.
 inline constexpr interval thread_slice = std::chrono::milliseconds{10};

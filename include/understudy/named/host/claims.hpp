@@ -104,7 +104,7 @@ private:
       if (one->next)
         one->next->is_allowed = false;
       if (one->current && std::exchange(one->current->is_allowed, false) && one->in != waiting
-          && one->in != suspect)
+          && one->in != suspect && one->in != withheld)
         unlisted_.push_back(one->current->work.of.turn);
     }
   }

@@ -102,6 +102,8 @@ public:
     slots_.close_surplus(now);
     if (slots_.must_vacate(now))
       life_.vacate(now);
+    if (slots_.has_resumed())
+      names_.release_withheld(now);
     if (in_.format >= 2)
       ends_.step(now);
     declaration_.step(now);

@@ -89,6 +89,8 @@ public:
   virtual void warn(const std::string& text) = 0;
   /// Replaces the host's remarks in the status of its node.
   virtual void show(const std::vector<std::string>& /*remarks*/) {}
+  /// Reports the number of the host's slots.
+  virtual void show_share(std::size_t /*slots*/) {}
   /// Returns the version of the service, at least as of the newest reply. 0: the host has to ask.
   [[nodiscard]] virtual std::uint32_t cluster_version() const { return 0; }
   virtual void record(const timed_work& of, const detail::attempt_record& what) = 0;

@@ -39,7 +39,8 @@ public:
   void offer(name_place one, held_message what, instant now) {
     one->next = std::move(what);
     const auto in = one->in;
-    if (in == idle || in == resting || in == pausing || in == waiting || in == suspect)
+    if (in == idle || in == resting || in == pausing || in == waiting || in == suspect
+        || in == withheld)
       proceed(one, now);
   }
 
@@ -193,7 +194,8 @@ public:
       names_.each_overdue(in, limit, now, act);
     };
     while (names_.count(idle) > 0
-           && names_.count_except({stopping, waiting, suspect, backing_off}) > terms.active_max)
+           && names_.count_except({stopping, waiting, suspect, backing_off, withheld})
+                  > terms.active_max)
       retire(names_.list(idle).begin(), now);
     each_overdue(backing_off, {}, [&](name_place one) { proceed(one, now); });
     each_overdue(idle, terms.idle_limit, [&](name_place one) { retire(one, now); });

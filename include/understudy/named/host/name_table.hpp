@@ -97,6 +97,21 @@ public:
     give_turns(*one);
   }
 
+  /// Returns the withheld names whose slots no longer drain to the front of their lanes.
+  void release_withheld(instant now) {
+    auto& all = list(withheld);
+    for (auto after = all.end(); after != all.begin();) {
+      const auto one = std::prev(after);
+      if (one->home->drains) {
+        after = one;
+        continue;
+      }
+      move(one, waiting, now);
+      auto& queue = list_of(*one);
+      queue.splice(queue.begin(), queue, one);
+    }
+  }
+
   /// Calls `use(place, position)` for the names of the call that has ended. `use` may move them.
   template <class Use> void each_asked(name_phase in, Use use) {
     for (auto next = list(in).begin(); next != list(in).end() && next->asked > 0;) {
@@ -229,7 +244,8 @@ private:
     counts_[in] += step;
     if (in == running)
       one.home->handlers += step;
-    if (!one.current || in == idle || in == waiting || in == suspect || in == backing_off)
+    if (!one.current || in == idle || in == waiting || in == suspect || in == backing_off
+        || in == withheld)
       return;
     one.current->lane->served += step;
     if (in == running)

@@ -76,9 +76,24 @@ private:
   /// Time after which a blocked handler asks for a thread again.
   static constexpr interval thread_retry = std::chrono::milliseconds{250};
 
+  /// A trial begins even in a slot that drains, because a death would count against its message.
+  [[nodiscard]] static bool must_wait(const active_name& one) {
+    return one.home->drains && !one.attempt.is_on_trial;
+  }
+
+  bool withhold(name_place one, instant now) {
+    const bool waits = must_wait(*one);
+    if (waits)
+      names_.move(one, withheld, now);
+    return waits;
+  }
+
   bool admit(name_place one, instant now) {
+    if (withhold(one, now))
+      return true;
     const auto& lane = *one->current->lane;
-    const auto busy = names_.count_except({idle, resting, pausing, waiting, suspect, backing_off});
+    const auto busy
+        = names_.count_except({idle, resting, pausing, waiting, suspect, backing_off, withheld});
     const auto spare = in_.terms.active_max - std::min(busy, in_.terms.active_max);
     if (lane.served >= places_per_spare * spare || lane.prepared >= claims_.window()
         || (!lane.has_callers && lane.served - lane.running >= in_transit_max))
@@ -91,6 +106,8 @@ private:
   }
 
   bool run(name_place one, instant now) {
+    if (withhold(one, now))
+      return true;
     auto& message = *one->current;
     const auto& lane = *message.lane;
     const auto cost = std::clamp(lane.cost, thread_slice / handlers_max, thread_slice);
@@ -111,6 +128,10 @@ private:
   void serve_blocked(instant now) {
     const active_name* stuck = nullptr;
     names_.serve_in_turns(blocked, [&](name_place one) {
+      if (must_wait(*one)) {
+        life_.interrupt(one, now); // its actor has the message, and cannot return it
+        return true;
+      }
       const bool begins = one->actor->take_thread();
       if (begins)
         names_.move(one, running, now);

@@ -6,17 +6,24 @@
 ///
 /// Under one token a slot is open, then closed, and then returned. It never opens again. Only a
 /// slot without names is returned, so no handler runs in a slot that another host may have.
+///
+/// A surplus slot closes once none of its handlers runs, so that no handler runs twice. If that
+/// moment does not come by itself, the slot drains: it stays open, but begins no handler.
 
 #include <understudy/named/host/host_calls.hpp>
 
 #include <algorithm>
 #include <array>
 #include <bitset>
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <utility>
 
 namespace understudy::structures::detail {
+
+/// Time for which a surplus slot serves before its first drain, and the limit of that drain.
+inline constexpr interval first_drain_limit = std::chrono::seconds{3};
 
 struct host_slot {
   fencing_token token = {};
@@ -27,6 +34,9 @@ struct host_slot {
   std::size_t names = 0;
   std::size_t handlers = 0;           ///< names in the phase `running`
   instant vacate_by = instant::max(); ///< the time at which its actors are killed
+  bool drains = false;
+  interval drain_limit = first_drain_limit; ///< of the present or the next drain
+  instant drain_at = {};                    ///< the start of the present or the next drain
 };
 
 using slot_set = std::bitset<mail::slot_count>;
@@ -41,7 +51,7 @@ public:
   [[nodiscard]] bool is_closing() const { return is_closing_; }
 
   [[nodiscard]] instant wake_time(instant now) const {
-    return std::min(vacate_by_, returns_.wake_time(now));
+    return std::min({vacate_by_, drain_wake_, returns_.wake_time(now)});
   }
 
   /// Takes a new placement, and returns the slots that the host has gained.
@@ -58,12 +68,14 @@ public:
         own = {got.slots[i].token};
         gained[i] = own.token.value != 0;
       }
-      own.is_surplus = got.slots[i].is_surplus;
+      if (std::exchange(own.is_surplus, got.slots[i].is_surplus) != own.is_surplus)
+        end_drain(own, now);
       own.is_contested = std::ranges::binary_search(got.contested, i, std::less{});
       has_surplus_ = has_surplus_ || own.is_surplus;
       if (leaves_ || own.closes || own.token.value == 0)
         close(own, now);
     }
+    show_share();
     return gained;
   }
 
@@ -73,13 +85,18 @@ public:
       close(one, now);
   }
 
-  /// A surplus slot serves until none of its handlers runs, so that no handler runs twice.
   void close_surplus(instant now) {
-    if (has_surplus_)
-      for (auto& one : all_)
-        if (one.is_surplus && one.handlers == 0)
-          close(one, now);
+    drain_wake_ = instant::max();
+    if (!has_surplus_)
+      return;
+    for (auto& one : all_)
+      if (one.is_surplus && one.handlers == 0)
+        close(one, now);
+    begin_drains(end_long_drains(now), now);
   }
+
+  /// Returns true once after a drain has ended, and its slot has stayed open.
+  [[nodiscard]] bool has_resumed() { return std::exchange(has_resumed_, false); }
 
   /// Returns true once after a slot with names has closed, or has reached its `vacate_by`.
   [[nodiscard]] bool must_vacate(instant now) {
@@ -108,11 +125,60 @@ public:
           UNDERSTUDY_ASSERT(one.closes && one.names == 0, "a closed slot takes no name");
           one.is_returned = true;
         }
+      show_share();
     });
   }
 
 private:
+  /// Maximum number of slots that drain at a time, so that few callers wait.
+  static constexpr std::size_t draining_max = 16;
+
+  /// The slot serves for as long as its next drain may take.
+  void end_drain(host_slot& one, instant now) {
+    has_resumed_ = std::exchange(one.drains, false) || has_resumed_;
+    one.drain_at = now + one.drain_limit;
+  }
+
+  /// One long handler must not stall the other names of its slot. The limit doubles, so it soon
+  /// exceeds the time of any handler. Returns the number of slots that still drain.
+  std::size_t end_long_drains(instant now) {
+    std::size_t draining = 0;
+    for (auto& one : all_) {
+      if (one.drains && now >= one.drain_at + one.drain_limit) {
+        one.drain_limit *= 2;
+        end_drain(one, now);
+      } else if (one.drains) {
+        ++draining;
+        drain_wake_ = std::min(drain_wake_, one.drain_at + one.drain_limit);
+      }
+    }
+    return draining;
+  }
+
+  /// The slot that has been due for longest goes first, so long handlers delay no slot forever.
+  void begin_drains(std::size_t draining, instant now) {
+    const auto due = [](const host_slot& one) {
+      return one.is_surplus && !one.closes && !one.drains ? one.drain_at : instant::max();
+    };
+    for (; draining < draining_max; ++draining) {
+      auto& next = *std::ranges::min_element(all_, {}, due);
+      if (due(next) > now) {
+        drain_wake_ = std::min(drain_wake_, due(next));
+        return;
+      }
+      next.drains = true;
+      next.drain_at = now;
+      drain_wake_ = std::min(drain_wake_, now + next.drain_limit);
+    }
+  }
+
+  void show_share() {
+    in_.driver.show_share(static_cast<std::size_t>(std::ranges::count_if(
+        all_, [](const host_slot& one) { return one.token.value != 0 && !one.is_returned; })));
+  }
+
   void close(host_slot& one, instant now) {
+    one.drains = false;
     is_closing_ = is_closing_ || one.token.value != 0;
     if (std::exchange(one.closes, true) || one.names == 0)
       return;
@@ -123,8 +189,10 @@ private:
   host_context& in_;
   mail::channel returns_{in_.calls};
   std::array<host_slot, mail::slot_count> all_ = {};
-  instant vacate_by_ = instant::max(); ///< the earliest time of all slots
+  instant vacate_by_ = instant::max();  ///< the earliest time of all slots
+  instant drain_wake_ = instant::max(); ///< the next start or end of a drain
   bool has_surplus_ = false;
+  bool has_resumed_ = false;
   bool has_closed_ = false;
   bool is_closing_ = false;
   bool leaves_ = false;
