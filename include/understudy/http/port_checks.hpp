@@ -6,9 +6,9 @@
 
 #include <understudy/core/text_file.hpp>
 #include <understudy/http/port_options.hpp>
-#include <understudy/http/token_file.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
+#include <cstddef>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -38,13 +38,29 @@ inline void check_file(std::string_view option, const std::string& path, complai
     found.push_back(std::string{option} + ": the file " + in_quotes(path) + " does not exist");
 }
 
+namespace detail {
+
+inline constexpr std::size_t shortest_token = 16;
+inline constexpr auto hidden_token_path
+    = "the token file does not exist; its name is not shown, because it may be a token";
+
+/// Returns true if `path` may be a token that was passed by mistake, because not even its first
+/// component exists.
+[[nodiscard]] inline bool may_be_token(const std::string& path) {
+  std::error_code unknown;
+  return path.size() >= shortest_token
+         && !std::filesystem::exists(path.substr(0, path.find('/', 1)), unknown);
+}
+
 inline void check_token_file(const std::string& option, const std::string& path,
                              complaint_list& found) {
-  if (detail::may_be_token(path))
-    found.push_back(option + ": " + detail::hidden_token_path);
+  if (may_be_token(path))
+    found.push_back(option + ": " + hidden_token_path);
   else
     check_file(option, path, found);
 }
+
+} // namespace detail
 
 /// Checks the options of a port, whose names begin with `prefix`.
 inline void check_port(const std::string& prefix, const port_options& port, complaint_list& found) {
@@ -52,8 +68,8 @@ inline void check_port(const std::string& prefix, const port_options& port, comp
     found.push_back(prefix + "-certificate and " + prefix + "-key must be set together");
   check_file(prefix + "-certificate", port.certificate, found);
   check_file(prefix + "-key", port.key, found);
-  check_token_file(prefix + "-token-file", port.token_file, found);
-  check_token_file(prefix + "-read-token-file", port.read_token_file, found);
+  detail::check_token_file(prefix + "-token-file", port.token_file, found);
+  detail::check_token_file(prefix + "-read-token-file", port.read_token_file, found);
   if (!port.read_token_file.empty() && port.token_file.empty())
     found.push_back(prefix + "-read-token-file needs " + prefix
                     + "-token-file, or callers without a token could write");

@@ -6,20 +6,19 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/http/port_checks.hpp>
 #include <understudy/security/secret_file.hpp>
 
 #include <algorithm>
 #include <cstddef>
-#include <filesystem>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
 namespace understudy::web {
 
-inline constexpr std::size_t token_bytes_min = 16;
+inline constexpr std::size_t token_bytes_min = detail::shortest_token;
 inline constexpr std::size_t token_bytes_max = 1'024;
 inline constexpr std::size_t token_file_bytes_max = 64 << 10;
 
@@ -43,19 +42,6 @@ namespace detail {
   text.remove_prefix(std::min(text.find_first_not_of(space), text.size()));
   return text.substr(0, text.find_last_not_of(space) + 1);
 }
-
-/// Returns true if `path` names no file, and may be a token that was put there by mistake.
-[[nodiscard]] inline bool may_be_token(const std::filesystem::path& path) {
-  std::error_code unknown;
-  const auto top_ends = path.native().find('/', 1);
-  const bool has_directory
-      = top_ends != std::string::npos
-        && std::filesystem::is_directory(path.native().substr(0, top_ends), unknown);
-  return !has_directory && !exists(path, unknown) && complaint_about_token(path.native()).empty();
-}
-
-inline constexpr auto hidden_token_path
-    = "the token file does not exist; its name is not shown, because it may be a token";
 
 /// Returns the tokens in the content of the file `path`.
 [[nodiscard]] inline expected<std::vector<std::string>> tokens_in(std::string content,
