@@ -307,6 +307,8 @@ private:
     const auto& in = *s.view.newest.content;
     if (!use || use->version <= in.machine_version || s.now >= drafts_due_ || !options_->types.list)
       return false;
+    if (std::ranges::any_of(open_, [](const open_order& one) { return one.change != ticket{}; }))
+      return true; // the view does not show that change yet, which may be a vote
     return std::ranges::any_of(in.members, [&](const member& m) {
       return m.status == standing::present && m.machine_version == use->version
              && detail::drafts_of(in, m.id).empty();
