@@ -80,7 +80,7 @@ TEST_CASE_FIXTURE(fixture, "an empty line takes a call, however long that call w
 }
 
 TEST_CASE_FIXTURE(fixture, "early hang-ups teach nothing, and neither do those of a few callers") {
-  end(1'000, 999ms);
+  end(1'000, 950ms);
   for (int i = 0; i < 1'000; ++i) {
     end(1, 2s);
     end(4);

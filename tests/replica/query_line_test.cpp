@@ -130,8 +130,43 @@ TEST_CASE("lookups get their time beside callers who repeat a slow report") {
   }
 }
 
+TEST_CASE_FIXTURE(fixture, "lookups get half of the time, however many types of reports wait") {
+  for (const auto* type : {"T", "U", "V", "W", "X", "Y"}) {
+    costs[type] = 200ms;
+    ask(type, 100);
+  }
+  look_up_beside(2'500us, [] {});
+  CHECK(refused == 0);
+  CHECK(std::ranges::count(all_ran, 'Y') >= 8);
+}
+
+TEST_CASE_FIXTURE(fixture, "a lookup does not wait for a second report of the same caller") {
+  costs["R"] = 3s;
+  ask("R", 1);
+  static_cast<void>(settle());
+  ask("l", 600, 2s);
+  ask("R", 1);
+  while (line.size() > 0)
+    all_ran += settle();
+  CHECK(refused == 0);
+  CHECK(all_ran.find('R') == 600);
+}
+
+TEST_CASE_FIXTURE(fixture, "a stall during a query does not count against its type later") {
+  costs["l"] = 3s;
+  ask("l", 1);
+  static_cast<void>(settle());
+  costs["l"] = 1ms;
+  now += 3s;
+  ask("S", 600);
+  ask("l", 1);
+  for (int i = 0; i < 3; ++i)
+    all_ran += settle();
+  CHECK(all_ran.find('l') != std::string::npos);
+}
+
 TEST_CASE("lookups get as much time as the entries beside them") {
-  for (const interval batch : {5ms, 75ms, 900ms}) {
+  for (const interval batch : {5ms, 75ms, 600ms}) {
     CAPTURE(batch.count());
     fixture d;
     d.look_up_beside(2'500us, [&] { d.now += batch; });
@@ -145,7 +180,7 @@ TEST_CASE_FIXTURE(fixture, "neither an idle time nor a stall lets queries block 
   ask("l", 9'000);
   CHECK(settle().size() == 10);
   now += 1min;
-  CHECK(settle().size() == 1'000);
+  CHECK(settle().size() == 500);
   CHECK(settle().size() == 10);
 }
 

@@ -36,8 +36,12 @@ public:
 
   /// Calls `run(query)` now, or keeps the query for `settle`.
   void add(ask_replica& query, instant now, auto run) {
-    if (size_ == 0 && spent_ < factors::query_slice)
-      return run_timed(query, now, run);
+    if (size_ == 0 && spent_ < factors::query_slice) {
+      least_used_ += std::max(now, free_at_) - free_at_; // free time pays all debts
+      if (const auto took = run_timed(query, now, run); took >= factors::query_slice)
+        charge(lanes_[type_of(query.body)], took);
+      return;
+    }
     auto& to = lanes_[type_of(query.body)];
     to.used = std::max(to.used, least_used_); // an idle type saves no time
     if (query.http)
@@ -57,7 +61,7 @@ public:
       for (auto& [type, one] : lanes_)
         drop_late(one, std::max(now, free_at_), refuse);
       std::erase_if(lanes_, [this](const auto& one) {
-        return one.second.places.empty() && (size_ == 0 || one.second.used <= least_used_);
+        return one.second.places.empty() && one.second.used <= least_used_;
       });
     }
     if (size_ > 0)
@@ -83,13 +87,20 @@ private:
     return std::size_t{own.member} << 16 | (parts ? parts->tag : wire::versioned_tag);
   }
 
-  void run_timed(ask_replica& query, instant now, auto run) {
+  interval run_timed(ask_replica& query, instant now, auto run) {
     const auto began = std::max(now, free_at_);
     run(query);
     ++count_;
     free_at_ = std::max(began, time_after(now));
     spent_ += free_at_ - began;
     total_ += free_at_ - began;
+    return free_at_ - began;
+  }
+
+  /// A slow query counts once for each other lane, so all slow types together get one share.
+  void charge(lane& to, interval took) {
+    const auto others = std::max<std::int64_t>(std::ssize(lanes_) - 1, 1);
+    to.used = least_used_ + took * (took >= factors::query_slice ? others : 1);
   }
 
   void serve_next(instant now, auto run, auto refuse) {
@@ -102,9 +113,7 @@ private:
     if (first.query.expires < std::max(now, free_at_) || first.query.http.has_left())
       return refuse(first.query);
     least_used_ = next.used;
-    const auto before = spent_;
-    run_timed(first.query, now, run);
-    next.used += spent_ - before;
+    charge(next, run_timed(first.query, now, run));
     next.pace.note_turn(first.since, free_at_);
   }
 
@@ -122,7 +131,7 @@ private:
 
   std::function<instant()> clock_;
   std::map<std::size_t, lane> lanes_;
-  interval least_used_{0}; ///< by the lane of the last query, before that query
+  interval least_used_{0}; ///< a lane that has used more has a debt
   std::size_t size_ = 0;
   interval spent_{0};    ///< in the present turn
   instant free_at_ = {}; ///< the end of the last query

@@ -73,8 +73,8 @@ inline constexpr int successor_lags = 20; ///< seconds of pulled entries delay i
 
 // Queries and named actors. Load: 600 callers of 20 to 400 ms each, beside quick lookups.
 inline constexpr interval query_slice = milliseconds{10};
-inline constexpr interval query_turn_max = milliseconds{1'000}; ///< renewals after a stall
-inline constexpr interval pace_span = milliseconds{1'000};      ///< holds several uneven syncs
+inline constexpr interval query_turn_max = milliseconds{500}; ///< renewals after a stall
+inline constexpr interval pace_span = milliseconds{1'000};    ///< holds several uneven syncs
 inline constexpr double last_chance = 0.875; ///< of a timeout or patience; the reply needs the rest
 inline constexpr std::size_t first_requests = 16;
 inline constexpr double name_backlog = 0.25; ///< of a request's timeout
@@ -84,7 +84,7 @@ static_assert(query_slice < query_turn_max && name_backlog * round_margin < last
 
 // Callers who leave. Load: 1,000 callers who wait for 2 s, and a stall under 300 who wait for 3 s.
 inline constexpr interval sweep_pause = milliseconds{100};
-inline constexpr interval patience_min = milliseconds{1'000};    ///< half-closed connections
+inline constexpr interval patience_min = milliseconds{980};      ///< a timeout of 1 s, less the way
 inline constexpr interval patience_memory = milliseconds{5'000}; ///< rules F6 and F7 bound it
 inline constexpr int replies_per_hang_up = 4; ///< fewer hang-ups are those of single callers
 inline constexpr int hang_ups_min = 8;
