@@ -6,10 +6,10 @@
 namespace call_rules_test {
 
 using namespace understudy;
-using detail::call_source;
+using detail::call_origin;
 
 TEST_CASE("a command cannot be sent from its line, or return to it while in flight") {
-  call c{.from = call_source::own(), .body = command{}};
+  call c{.from = call_origin::own(), .body = command{}};
   detail::enter(c, call_phase::waiting);
   CHECK_THROWS_AS(detail::enter(c, call_phase::sent), invariant_broken);
   detail::enter(c, call_phase::held);
@@ -20,15 +20,15 @@ TEST_CASE("a command cannot be sent from its line, or return to it while in flig
 TEST_CASE("I28: the rules name each call whose flags contradict its request or its phase") {
   const command numbered{.session = {4}, .number = {1}};
   CHECK_FALSE(
-      detail::broken_rule({.from = call_source::own(), .body = numbered, .doubtful = true}));
-  CHECK(detail::broken_rule({.from = call_source::own(), .body = command{}}));
+      detail::broken_rule({.from = call_origin::own(), .body = numbered, .doubtful = true}));
+  CHECK(detail::broken_rule({.from = call_origin::own(), .body = command{}}));
   CHECK(detail::broken_rule(
-      {.from = call_source::direct({1}, false), .body = numbered, .offline = true}));
+      {.from = call_origin::direct({1}, false), .body = numbered, .offline = true}));
   CHECK(detail::broken_rule({.body = numbered, .phase = call_phase::waiting, .doubtful = true}));
   CHECK(detail::broken_rule({.body = numbered, .phase = call_phase::parked}));
   CHECK(detail::broken_rule({.body = query{}, .phase = call_phase::proposed}));
   CHECK(detail::broken_rule({.body = query{}, .doubtful = true}));
-  CHECK(detail::broken_rule({.from = call_source::own(), .body = query{}}));
+  CHECK(detail::broken_rule({.from = call_origin::own(), .body = query{}}));
   CHECK(detail::broken_rule({.body = query{}, .phase = call_phase::sent}));
 }
 

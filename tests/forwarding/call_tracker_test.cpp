@@ -6,7 +6,7 @@
 namespace call_tracker_test {
 
 using namespace understudy;
-using detail::call_source;
+using detail::call_origin;
 using namespace std::chrono_literals;
 
 namespace {
@@ -20,7 +20,7 @@ struct fixture {
   instant now = start;
 
   void own(std::uint64_t caller, interval patience = 10s) {
-    it.take({.from = call_source::own(),
+    it.take({.from = call_origin::own(),
              .caller = {caller},
              .body = command{},
              .deadline = now + patience});
@@ -437,9 +437,9 @@ TEST_CASE("each retry counts with its reason, and only the last error is a refus
 
 TEST_CASE("the leader does not count the refusal of a call that another node forwarded") {
   fixture d;
-  d.it.refuse({.from = call_source::direct(a, true)}, errc::too_large, "");
+  d.it.refuse({.from = call_origin::direct(a, true)}, errc::too_large, "");
   CHECK(d.it.counters().refused.of(errc::too_large) == 0);
-  d.it.refuse({.from = call_source::direct(a, false)}, errc::too_large, "");
+  d.it.refuse({.from = call_origin::direct(a, false)}, errc::too_large, "");
   CHECK(d.it.counters().refused.of(errc::too_large) == 1);
 }
 
@@ -448,7 +448,7 @@ TEST_CASE("a call beyond the caller's own limits fails at once, and takes no num
     fixture d{.options = limits};
     d.it.window().opened({40});
     const bytes large{std::string(990, 'x')};
-    d.it.take({.from = call_source::own(), .body = command{.body = large}, .deadline = d.now + 1s});
+    d.it.take({.from = call_origin::own(), .body = command{.body = large}, .deadline = d.now + 1s});
     d.it.take({.body = query{large}, .deadline = d.now + 1s});
     d.own(3);
     const auto ended = d.ended();

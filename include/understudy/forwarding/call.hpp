@@ -8,7 +8,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/flow_window.hpp>
-#include <understudy/forwarding/call_source.hpp>
+#include <understudy/forwarding/call_origin.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -33,7 +33,7 @@ enum class call_phase : std::uint8_t {
 
 /// An open request. call_rules.hpp has the legal combinations of its fields.
 struct call {
-  detail::call_source from = {};
+  detail::call_origin from = {};
   ticket caller = {}; ///< the source's ticket for the request
   request_body body = {};
   instant deadline = {};

@@ -66,7 +66,7 @@ public:
 
   /// Adds a request of this component itself.
   void take_internal(request_body body, instant now) {
-    take({.from = detail::call_source::internal(),
+    take({.from = detail::call_origin::internal(),
           .body = std::move(body),
           .deadline = now + options_.deadline_default});
   }

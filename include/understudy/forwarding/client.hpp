@@ -69,7 +69,7 @@ public:
                                          : std::min(m.deadline, now + options_.calls.deadline_max);
     const auto* written = std::get_if<command>(&c.body);
     if (written && !written->session)
-      c.from = detail::call_source::own();
+      c.from = detail::call_origin::own();
     calls_.take(std::move(c));
   }
 

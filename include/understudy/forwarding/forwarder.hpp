@@ -76,7 +76,7 @@ public:
            .http = std::move(m.http)};
     const auto* written = std::get_if<command>(&c.body);
     if (written && !written->session)
-      c.from = detail::call_source::own();
+      c.from = detail::call_origin::own();
     c.offline = written && options_.accept_offline && !finder_.known();
     if (m.deadline == instant{})
       c.deadline = now + (c.offline ? options_.offline_patience : options_.calls.deadline_default);
@@ -91,13 +91,13 @@ public:
   }
 
   void on(member_id from, requests& m, instant now, outbox& out) {
-    take_all(m.batch, detail::call_source::direct(from, m.forwarded), now, out);
+    take_all(m.batch, detail::call_origin::direct(from, m.forwarded), now, out);
   }
 
   /// Only members may relay, because their gates have checked the requests.
   void on(member_id from, relayed_requests& m, instant now, outbox& out) {
     if (roster() && find(*roster(), from))
-      take_all(m.batch, detail::call_source::relayed(from, m.forwarded), now, out);
+      take_all(m.batch, detail::call_origin::relayed(from, m.forwarded), now, out);
   }
 
   void on(member_id from, members_request& m, instant, outbox&) { members_.ask(from, m); }
@@ -341,7 +341,7 @@ private:
     return {};
   }
 
-  void take_all(std::vector<request>& batch, detail::call_source from, instant now, outbox& out) {
+  void take_all(std::vector<request>& batch, detail::call_origin from, instant now, outbox& out) {
     if (batch.empty() || !seen_.first_time(from.peer(), batch.front().id))
       return;
     for (auto& r : batch)
@@ -410,7 +410,7 @@ private:
   }
 
   /// Returns why a command cannot be proposed; `errc::none` if it can.
-  [[nodiscard]] failure complaint(const command& c, detail::call_source from) const {
+  [[nodiscard]] failure complaint(const command& c, detail::call_origin from) const {
     if (from.is_own() && membership_.removed())
       return {errc::removed, "this node has left the roster: restart it to rejoin"};
     if (options_.check)

@@ -11,20 +11,20 @@
 namespace understudy::detail {
 
 /// Exactly one of the sources below. Only a peer's call has a peer.
-class call_source {
+class call_origin {
 public:
   /// A caller in this process, whose request needs no number from this component.
-  call_source() = default;
+  call_origin() = default;
   /// A caller in this process, whose command gets its session and number from this component.
-  [[nodiscard]] static call_source own() { return {kind::own}; }
+  [[nodiscard]] static call_origin own() { return {kind::own}; }
   /// This component itself, so the call has no caller.
-  [[nodiscard]] static call_source internal() { return {kind::internal}; }
+  [[nodiscard]] static call_origin internal() { return {kind::internal}; }
   /// A client, or a node that has forwarded the call.
-  [[nodiscard]] static call_source direct(member_id peer, bool is_forwarded) {
+  [[nodiscard]] static call_origin direct(member_id peer, bool is_forwarded) {
     return {is_forwarded ? kind::node : kind::client, peer};
   }
   /// A member that cannot reach the leader, or the relay that has forwarded its call.
-  [[nodiscard]] static call_source relayed(member_id peer, bool is_forwarded) {
+  [[nodiscard]] static call_origin relayed(member_id peer, bool is_forwarded) {
     return {is_forwarded ? kind::relay : kind::behind_relay, peer};
   }
 
@@ -41,7 +41,7 @@ public:
 private:
   enum class kind : std::uint8_t { process, own, internal, client, node, behind_relay, relay };
 
-  call_source(kind which, member_id peer = {}) : peer_{peer}, kind_{which} {}
+  call_origin(kind which, member_id peer = {}) : peer_{peer}, kind_{which} {}
 
   member_id peer_ = {};
   kind kind_ = kind::process;
