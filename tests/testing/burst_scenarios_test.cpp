@@ -49,7 +49,7 @@ TEST_CASE(
 TEST_CASE("F6: most calls reach callers who wait for 2 s, even if the line is hardly longer") {
   using enum burst_plan::crowd;
   for (const auto callers : {patient, readers})
-    for (const std::size_t count : {220, 600}) {
+    for (const std::size_t count : {220U, 600U}) {
       CAPTURE(callers);
       CAPTURE(count);
       const burst_plan plan{.at = burst_plan::entrance::leader,
