@@ -301,7 +301,7 @@ private:
   /// Returns true if `what` is a switch that has to wait for the drafts of a member.
   ///
   /// After a rise of the protocol, the members vote on the layout, and then declare their drafts
-  /// anew. The wait has a limit, because an older release or a stopped node declares none.
+  /// again. The wait has a limit, because an older release or a stopped node declares none.
   [[nodiscard]] bool awaits_drafts(const order& what, const monitor_context& s) const {
     const auto* use = std::get_if<use_machine_version>(&what);
     const auto& in = *s.view.newest.content;
