@@ -237,6 +237,50 @@ template <class... Handlers> [[nodiscard]] caf::message_handler chain(Handlers..
   return all;
 }
 
+namespace detail {
+
+// CAF 1.x takes the next three handlers from the behavior of an actor, so add each result to the
+// behavior. CAF 0.17 stores them in the actor, and the results are empty.
+
+/// Makes `self` pass each error that is not a reply to `take(caf::error&)`, instead of quitting.
+template <class Take>
+[[nodiscard]] caf::message_handler error_handler([[maybe_unused]] caf::scheduled_actor& self,
+                                                 Take take) {
+#if UNDERSTUDY_CAF_1
+  return {std::move(take)};
+#else
+  self.set_error_handler(std::move(take));
+  return {};
+#endif
+}
+
+/// Makes `self` pass each exit message, except for a kill, to `take(caf::exit_msg&)`.
+template <class Take>
+[[nodiscard]] caf::message_handler exit_handler([[maybe_unused]] caf::scheduled_actor& self,
+                                                Take take) {
+#if UNDERSTUDY_CAF_1
+  return {std::move(take)};
+#else
+  self.set_exit_handler(std::move(take));
+  return {};
+#endif
+}
+
+/// Makes `self` call `take()` for each message without a handler. `take` returns a
+/// `caf::result<caf::message>`. This handler must be the last in the behavior.
+template <class Take>
+[[nodiscard]] caf::message_handler default_handler([[maybe_unused]] caf::scheduled_actor& self,
+                                                   Take take) {
+#if UNDERSTUDY_CAF_1
+  return {[take](const caf::message&) { return take(); }};
+#else
+  self.set_default_handler([take](caf::scheduled_actor*, caf::message_view&) { return take(); });
+  return {};
+#endif
+}
+
+} // namespace detail
+
 /// Sends `self` a message at `when`. The message cannot be canceled. It holds the actor's memory
 /// until then, but does not keep the actor running.
 ///

@@ -90,9 +90,6 @@ namespace understudy::testing {
 /// `wait_for_change` move the time. After an exception of `M`, or beyond `steps_max`, all calls
 /// fail with that reason.
 template <state_machine M = structures::mailboxes, class Boxes = void> class actor_bench {
-  static_assert(!UNDERSTUDY_CAF_EVENTS || understudy::detail::never<M>,
-                "the bench needs CAF 0.17 to 1.1");
-
 public:
   /// `first` is the state machine with which nodes start.
   explicit actor_bench(const bench_options& options = {}, M first = {})

@@ -119,13 +119,6 @@ public:
     terms.origin.node = source.body->lives ? source.body->id() : member_id{};
     resets_ = field_resets::of(terms, source.body->status().machine_version);
     host_.emplace(static_cast<mail::host_driver&>(*this), lease_.token(), std::move(terms));
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations" // CAF 0.17 has no other way
-    set_exit_handler([this](caf::exit_msg&) {
-      host_->stop(clock().now());
-      plan_step();
-    });
-#pragma GCC diagnostic pop
   }
 
   caf::behavior make_behavior() override {
@@ -133,7 +126,12 @@ public:
       source.body->subscribe(caf::actor_cast<caf::actor>(this));
     for (const auto& [name, one] : plan_->kinds)
       one.pool->notify(address());
-    return driving_actor::make_behavior();
+    const auto hand_over = [this](caf::exit_msg&) {
+      host_->stop(clock().now());
+      plan_step();
+    };
+    return understudy::detail::exit_handler(*this, hand_over)
+        .or_else(driving_actor::make_behavior());
   }
 
   void on_exit() override {

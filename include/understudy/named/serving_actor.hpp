@@ -340,17 +340,10 @@ public:
     return handlers;
   }
 
-#if UNDERSTUDY_CAF_EVENTS
-  void resume(actor_runner* by, std::uint64_t event) override {
-    if (!begin_blocking())
-      caf::event_based_actor::resume(by, event);
-  }
-#else
   caf::resumable::resume_result resume(actor_runner* by, std::size_t limit) override {
     return begin_blocking() ? caf::resumable::awaiting_message
                             : caf::event_based_actor::resume(by, limit);
   }
-#endif
 
   void on_exit() override {
     if (state_) {
@@ -394,9 +387,7 @@ private:
 
   /// The scheduler takes a reference to the actor.
   void schedule_again() {
-#if UNDERSTUDY_CAF_EVENTS
-    system().scheduler().schedule({this, caf::add_ref}, caf::resumable::default_event_id);
-#elif UNDERSTUDY_CAF_1
+#if UNDERSTUDY_CAF_1
     ref_resumable();
     system().scheduler().schedule(this);
 #else

@@ -23,8 +23,6 @@
 #include <utility>
 #include <vector>
 
-#if !UNDERSTUDY_CAF_EVENTS
-
 namespace understudy::structures::detail {
 
 class running_bench final : public untyped_bench,
@@ -246,5 +244,3 @@ UNDERSTUDY_SEAM std::shared_ptr<untyped_bench> make_bench(std::unique_ptr<machin
 }
 
 } // namespace understudy::structures::detail
-
-#endif

@@ -5,7 +5,6 @@
 /// Provides the actors by which handlers on a test bench reach the state machine and other names.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 
 #include <functional>
@@ -24,16 +23,14 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.bench_front"; }
 
   caf::behavior make_behavior() override {
-    understudy::detail::tolerate_mistakes(*this);
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations" // CAF 0.17 has no other way
-    set_default_handler(default_handler{[this](caf::scheduled_actor*, auto&) {
+    const auto pass_on = [this]() -> caf::result<caf::message> {
       auto& message = *current_mailbox_element();
       take_(message, make_response_promise());
       return caf::delegated<caf::message>{};
-    }});
-#pragma GCC diagnostic pop
-    return {[](const actor_task&) {}}; // an actor without a handler would end at once
+    };
+    return chain([](const actor_task&) {}, // an actor without a handler would end at once
+                 understudy::detail::error_handler(*this, [](caf::error&) {}),
+                 understudy::detail::default_handler(*this, pass_on));
   }
 
 private:

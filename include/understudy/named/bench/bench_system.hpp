@@ -11,8 +11,6 @@
 #include <map>
 #include <utility>
 
-#if !UNDERSTUDY_CAF_EVENTS
-
 namespace understudy::structures::detail {
 
 class bench_system {
@@ -76,5 +74,3 @@ private:
 };
 
 } // namespace understudy::structures::detail
-
-#endif

@@ -5,13 +5,12 @@
 /// Provides a scheduler and a clock of CAF that move only when their owner calls them.
 ///
 /// CAF 0.17 exports its own. CAF 1.x does not, so this header defines them with the same interface.
-/// The CAF after 1.1 cannot replace the clock of an ordinary actor system.
 
 #include <understudy/api/caf_version.hpp>
 
 #if !UNDERSTUDY_CAF_1
 #include <caf/scheduler/test_coordinator.hpp>
-#elif !UNDERSTUDY_CAF_EVENTS
+#else
 #include <caf/detail/actor_system_access.hpp>
 #include <caf/scheduler.hpp>
 #endif
@@ -33,7 +32,7 @@ using manual_scheduler = caf::scheduler::test_coordinator;
   return caf::actor_system{config.set("scheduler.policy", caf::atom("testing"))};
 }
 
-#elif !UNDERSTUDY_CAF_EVENTS
+#else
 
 class manual_clock final : public caf::actor_clock {
 public:
