@@ -28,14 +28,6 @@
 #define UNDERSTUDY_CAF_1 0
 #endif
 
-/// True on the CAF after 1.1, whose schedulers pass events to actors. Its development versions
-/// still report 1.1.0, so this looks for the header of the new base of `caf::resumable`.
-#if UNDERSTUDY_CAF_1 && __has_include(<caf/abstract_ref_counted.hpp>)
-#define UNDERSTUDY_CAF_EVENTS 1
-#else
-#define UNDERSTUDY_CAF_EVENTS 0
-#endif
-
 // -- declaring message types ----------------------------------------------------------------------
 
 /// Declares types that actors send each other: a state machine's commands, queries and replies.
@@ -174,14 +166,9 @@ namespace detail {
 /// Starts an `Actor` whose first context is `runner`.
 template <class Actor, class... Args>
 [[nodiscard]] any_actor spawn_on(caf::actor_system& system, actor_runner& runner, Args&&... args) {
-#if UNDERSTUDY_CAF_EVENTS
-  caf::actor_config config{caf::no_spawn_options, &runner};
-  return forget_type(system.spawn_class<Actor>(config, std::forward<Args>(args)...));
-#else
   caf::actor_config config{&runner};
   return forget_type(
       system.spawn_class<Actor, caf::no_spawn_options>(config, std::forward<Args>(args)...));
-#endif
 }
 
 } // namespace detail

@@ -19,7 +19,6 @@
 #include <caf/io/network/default_multiplexer.hpp>
 
 #include <chrono>
-#include <cstdint>
 #include <vector>
 #if UNDERSTUDY_CAF_1
 #include <caf/thread_owner.hpp>
@@ -96,9 +95,7 @@ public:
     return rule;
   }
 
-#if UNDERSTUDY_CAF_EVENTS
-  void schedule(caf::resumable_ptr job, std::uint64_t) override { queue(std::move(job)); }
-#elif UNDERSTUDY_CAF_1
+#if UNDERSTUDY_CAF_1
   void schedule(caf::resumable* job) override {
     is_for_loop(*job) ? queue({job, false}) : default_multiplexer::schedule(job);
   }
@@ -113,12 +110,10 @@ private:
   /// Time after which the loop looks at its sockets, although more jobs wait.
   static constexpr interval turn_max = std::chrono::microseconds{100};
 
-#if !UNDERSTUDY_CAF_EVENTS
   [[nodiscard]] static bool is_for_loop(const caf::resumable& job) {
     return job.subtype() == caf::resumable::io_actor
            || job.subtype() == caf::resumable::function_object;
   }
-#endif
 
   void queue(loop_jobs::job next) {
     jobs_.add(std::move(next), alarm_clock::of_thread == &timers_);
