@@ -14,6 +14,9 @@
 #include <understudy/understudy.hpp>
 
 #include <caf/io/all.hpp>
+#if UNDERSTUDY_CAF_1
+#include <caf/mail_cache.hpp>
+#endif
 #include <doctest/doctest.h>
 
 #include "support/eventually.hpp"
@@ -97,11 +100,15 @@ struct record {
   std::atomic<errc> ended = errc::none; ///< of a last batch
 };
 
-void skip_all(caf::event_based_actor* self) {
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+/// Returns `own`, and makes `self` keep all other messages for later.
+caf::behavior skipping(caf::event_based_actor* self, const caf::message_handler& own) {
+#if UNDERSTUDY_CAF_1
+  const auto kept = std::make_shared<caf::mail_cache>(self, 1'000);
+  return own.or_else([kept](const caf::message& what) { kept->stash(what); });
+#else
   self->set_default_handler(caf::skip);
-#pragma GCC diagnostic pop
+  return own;
+#endif
 }
 
 /// Passes the current message to an actor that replies.
@@ -121,11 +128,10 @@ caf::behavior receive_as(caf::event_based_actor* self, habit how, std::shared_pt
       seen->ended = what.ended.code;
     ++seen->messages;
   };
-  const caf::behavior other{[](double) {}, [](const caf::error&) {}};
+  const caf::message_handler other{[](double) {}, [](const caf::error&) {}};
   switch (how) {
   case skips:
-    skip_all(self);
-    [[fallthrough]];
+    return skipping(self, other);
   case lacks_handler:
     return other;
   case returns_value:
@@ -151,7 +157,7 @@ caf::behavior receive_as(caf::event_based_actor* self, habit how, std::shared_pt
     return {[=](const Message& what) {
       note(what);
       if (how == becomes)
-        self->become(other);
+        self->become(caf::behavior{other});
       else if (how == throws)
         throw std::runtime_error{"a careless actor throws, as its test demands"};
       else if (how == quits)
@@ -284,11 +290,9 @@ bool serves(caf::actor_system& system, const target& one) {
 caf::behavior serve_as_told(caf::event_based_actor* self, const named<clerk>& me) {
   const auto kept = std::make_shared<caf::response_promise>();
   return me.behavior([=](const clerk::serve& what) -> caf::result<int> {
-    const caf::behavior other{[](double) {}};
-    if (what.how == skips)
-      skip_all(self);
+    const caf::message_handler other{[](double) {}};
     if (what.how == becomes || what.how == skips)
-      self->become(other);
+      self->become(what.how == skips ? skipping(self, other) : caf::behavior{other});
     if (what.how == throws)
       throw std::runtime_error{"a careless actor throws, as its test demands"};
     if (what.how == quits)
@@ -340,8 +344,7 @@ caf::behavior send_as(caf::event_based_actor* self, habit how, const caf::actor&
                       const std::vector<caf::message>& what, std::shared_ptr<record> seen) {
   for (const auto& one : what)
     post(origin_of(*self), forget_type(to), one);
-  using handler = caf::scheduled_actor::default_handler;
-  const auto react = [=](caf::scheduled_actor*, auto&) -> handler::result_type {
+  const auto react = [=]() -> caf::result<caf::message> {
     ++seen->messages;
     if (how == throws)
       throw std::runtime_error{"a careless actor throws, as its test demands"};
@@ -353,14 +356,12 @@ caf::behavior send_as(caf::event_based_actor* self, habit how, const caf::actor&
       return caf::make_error(caf::sec::bad_function_call);
     return caf::delegated<caf::message>{};
   };
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+  const caf::message_handler other{[](double) {}};
   if (how == skips)
-    skip_all(self);
-  else if (how != lacks_handler)
-    self->set_default_handler(handler{react});
-#pragma GCC diagnostic pop
-  return {[](double) {}};
+    return skipping(self, other);
+  if (how == lacks_handler)
+    return other;
+  return other.or_else(understudy::detail::default_handler(*self, react));
 }
 
 } // namespace

@@ -51,13 +51,13 @@ public:
         lobby_{this->template part<Component>().options().calls} {}
 
   caf::behavior make_behavior() override {
-    const auto own = this->template handlers_for<handle_type>(
+    const auto own = this->template typed_handlers_for<handle_type>(
         [this](forwarder_control& control) {
           control.what.visit([this](auto& m) { this->serve(m); });
         },
         [this](call_from_outside& call) { take_call(call); },
         [this](subscribe& who) { pass_on(who); });
-    return own.or_else(machine_.handlers(*this));
+    return own.or_else(machine_.handlers(*this)).or_else(this->mistake_handlers());
   }
 
   [[nodiscard]] const char* name() const override { return "understudy.forwarder_actor"; }

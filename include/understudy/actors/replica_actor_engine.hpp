@@ -27,7 +27,9 @@ public:
         polling_{task.poll_limit}, sums_{std::move(task.sums)} {}
 
   [[nodiscard]] caf::behavior handlers() {
-    return handlers_for<shell_handle<>>().or_else(keeper_.own_handlers());
+    return typed_handlers_for<shell_handle<>>()
+        .or_else(keeper_.own_handlers())
+        .or_else(mistake_handlers());
   }
 
   [[nodiscard]] const machine_port& machine() const { return part<replica>().machine(); }

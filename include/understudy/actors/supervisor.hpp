@@ -50,7 +50,6 @@ public:
       : caf::event_based_actor(config), shared_{std::move(shared)}, hooks_{std::move(hooks)},
         context_{shared_->self, shared_->board.read().name} {
     shared_->exits.enter();
-    detail::tolerate_mistakes(*this, [this](const detail::mistake& by) { count_unexpected(by); });
   }
 
   caf::behavior make_behavior() override {
@@ -68,7 +67,9 @@ public:
           if (who.with_state)
             send_state(who.to);
           add_subscriber(std::move(who.to));
-        });
+        },
+        detail::tolerate_mistakes(*this,
+                                  [this](const detail::mistake& by) { count_unexpected(by); }));
   }
 
   /// When this actor ends, for any reason, the node ends too.

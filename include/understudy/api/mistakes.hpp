@@ -44,29 +44,24 @@ using mistake_log = std::function<void(mistake)>;
 /// Makes `self` report each error and each unexpected message, and continue. The subject is empty
 /// if the message has no sender. Only a request gets the reply `unexpected_message`, because that
 /// would end a sender whose handler has merely returned a value.
-inline void tolerate_mistakes(caf::scheduled_actor& self, const mistake_log& log = {}) {
+///
+/// The result must be the last part of the actor's behavior.
+[[nodiscard]] inline caf::message_handler tolerate_mistakes(caf::scheduled_actor& self,
+                                                            const mistake_log& log = {}) {
   const auto report = [&self, log](const char* deed, std::string detail) {
     if (const auto& from = self.current_sender(); log)
       log({from ? actor_text(from) + deed : "", std::move(detail)});
   };
-#if UNDERSTUDY_CAF_1
-  using result = caf::skippable_result;
-#else
-  using result = caf::result<caf::message>;
-#endif
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations" // CAF 0.17 has no other way
-  self.set_error_handler([report](caf::scheduled_actor*, caf::error& why) {
+  const auto on_error = [report](caf::error& why) {
     report(" has returned an error for a reply or an event", error_text(why));
-  });
-  self.set_default_handler(
-      caf::scheduled_actor::default_handler{[report](caf::scheduled_actor* in, auto&) -> result {
-        report(" has sent an unexpected message", "check its types, and the results of handlers");
-        if (in->current_message_id().is_request())
-          return caf::make_error(caf::sec::unexpected_message);
-        return caf::delegated<caf::message>{};
-      }});
-#pragma GCC diagnostic pop
+  };
+  const auto on_unexpected = [&self, report]() -> caf::result<caf::message> {
+    report(" has sent an unexpected message", "check its types, and the results of handlers");
+    if (self.current_message_id().is_request())
+      return caf::make_error(caf::sec::unexpected_message);
+    return caf::delegated<caf::message>{};
+  };
+  return error_handler(self, on_error).or_else(default_handler(self, on_unexpected));
 }
 
 /// Reports a subscriber in another process. CAF cannot serialize events and batches.

@@ -31,9 +31,7 @@ public:
   /// `to` is null for callbacks. `what` names the source for the log.
   subscription_actor(caf::actor_config& config, mistake_log log, caf::actor to, std::string what)
       : caf::event_based_actor(config), log_{std::move(log)}, to_{std::move(to)},
-        what_{std::move(what)} {
-    tolerate_mistakes(*this, log_);
-  }
+        what_{std::move(what)} {}
 
   caf::behavior make_behavior() override {
     if (to_) {
@@ -41,7 +39,7 @@ public:
       watch_actor(*this, forget_type(to_), [this](caf::actor_id) { quit(); });
     }
     begin();
-    return {[](actor_task& task) { task.run(); }};
+    return chain([](actor_task& task) { task.run(); }, tolerate_mistakes(*this, log_));
   }
 
   void on_exit() override { to_ = nullptr; }

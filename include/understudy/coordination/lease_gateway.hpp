@@ -48,9 +48,7 @@ namespace understudy::structures::detail {
 template <class... Orders> class lease_gateway final : public caf::event_based_actor {
 public:
   lease_gateway(caf::actor_config& config, lease_calls calls)
-      : caf::event_based_actor(config), calls_{std::move(calls)} {
-    understudy::detail::tolerate_mistakes(*this, calls_->mistakes());
-  }
+      : caf::event_based_actor(config), calls_{std::move(calls)} {}
 
   caf::behavior make_behavior() override {
     using types
@@ -58,7 +56,8 @@ public:
     if constexpr (!understudy::detail::are_messages<types>)
       return {};
     else
-      return chain([](actor_task& task) { task.run(); }, handler_for<Orders>()...);
+      return chain([](actor_task& task) { task.run(); }, handler_for<Orders>()...,
+                   understudy::detail::tolerate_mistakes(*this, calls_->mistakes()));
   }
 
   void on_exit() override {

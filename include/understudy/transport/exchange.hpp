@@ -86,7 +86,7 @@ public:
       shared_->exits.leave();
   }
 
-  caf::behavior behavior() {
+  caf::message_handler behavior() {
     return {[this](exchange_news& m) { std::visit([this](auto& what) { take(what); }, m.what); },
             [this](const caf::io::new_data_msg& m) { received(m.handle, m.buf); },
             [this](shell_control& control) { obey(control); },
@@ -393,11 +393,9 @@ private:
 /// The broker's body.
 inline caf::behavior run_exchange(caf::io::broker* self,
                                   const std::shared_ptr<exchange_parts>& parts) {
-  understudy::detail::tolerate_mistakes(*self);
   auto state = std::make_shared<exchange>(*self, std::move(*parts));
-  auto all = state->behavior();
   self->attach_functor([state] {}); // lives as long as the broker
-  return all;
+  return state->behavior().or_else(understudy::detail::tolerate_mistakes(*self));
 }
 
 } // namespace understudy

@@ -31,9 +31,7 @@ class link : public caf::event_based_actor {
 public:
   link(caf::actor_config& config, const any_actor& exchange, protocol::endpoint to)
       : caf::event_based_actor(config), exchange_{caf::actor_cast<caf::weak_actor_ptr>(exchange)},
-        to_{std::move(to)} {
-    understudy::detail::tolerate_mistakes(*this);
-  }
+        to_{std::move(to)} {}
 
   /// Passes a letter on in the sender's thread, which saves a turn of the event loop.
   enqueue_result enqueue(caf::mailbox_element_ptr what, actor_runner* by) override {
@@ -45,7 +43,8 @@ public:
   using caf::event_based_actor::enqueue;
 
   caf::behavior make_behavior() override {
-    return {[this](const from_peer& letter) { pass_on(letter); }};
+    return chain([this](const from_peer& letter) { pass_on(letter); },
+                 understudy::detail::tolerate_mistakes(*this));
   }
 
   [[nodiscard]] const char* name() const override { return "understudy.link"; }

@@ -47,17 +47,26 @@ public:
              Components... parts)
       : self_{self}, shared_{std::move(shared)}, parts_{std::in_place, std::move(parts)...} {
     shared_->exits.enter();
-    detail::tolerate_mistakes(self_,
-                              [this](detail::mistake by) { report_unexpected(std::move(by)); });
+    mistake_handlers_ = detail::tolerate_mistakes(
+        self_, [this](detail::mistake by) { report_unexpected(std::move(by)); });
   }
   shell_work(const shell_work&) = delete;
   shell_work& operator=(const shell_work&) = delete;
   virtual ~shell_work() = default;
 
-  /// Returns the handlers for all messages of `Handle`, a `shell_handle`. `own` are the handlers of
-  /// its own messages.
+  /// Returns the behavior of an actor whose handle is `Handle`, a `shell_handle`. `own` are the
+  /// handlers of its own messages.
   template <class Handle, class... Own>
   [[nodiscard]] caf::message_handler handlers_for(Own... own) {
+    return typed_handlers_for<Handle>(std::move(own)...).or_else(mistake_handlers());
+  }
+
+  /// Returns the handlers that report errors and unexpected messages. They must come last.
+  [[nodiscard]] const caf::message_handler& mistake_handlers() const { return mistake_handlers_; }
+
+  /// Returns `handlers_for` without the `mistake_handlers`, so that further handlers can follow.
+  template <class Handle, class... Own>
+  [[nodiscard]] caf::message_handler typed_handlers_for(Own... own) {
     typename Handle::behavior_type all{
         [this](from_peer& letter) { receive(letter.from, letter.what); },
         [this](from_sibling& notice) { tell(std::move(notice.what)); },
@@ -311,6 +320,7 @@ private:
   }
 
   caf::event_based_actor& self_;
+  caf::message_handler mistake_handlers_;
   std::shared_ptr<node_context> shared_;
   std::shared_ptr<const actor_table> table_;
   batch_output<Components...> output_;
