@@ -72,6 +72,11 @@ function check_words() {
     complain(FNR, "never sleep instead of waiting for a condition: use eventually, or move a clock")
   if (FILENAME ~ /^include\// && $0 ~ /[.>]spawn(<caf::[^>]*>)?\((\[|$)/)
     complain(FNR, "the library starts a lambda with spawn_body, which suits a checked libstdc++")
+  if (is_cpp && $0 ~ /pragma.*-Wdeprecated/)
+    complain(FNR, "replace a deprecated call instead of hiding its warning")
+  if (is_public && file !~ /api\/caf_version\.hpp$/ \
+      && $0 ~ /set_(default|down|error|exit|node_down)_handler/)
+    complain(FNR, "CAF 1.x deprecates this call: use its replacement in api/caf_version.hpp")
 }
 
 function check_include(    target, other) {
