@@ -131,6 +131,15 @@ template <class M> [[nodiscard]] constexpr bool ends_at(std::uint32_t newest) {
          && (states_version<M> || sessions_since_of<M>(typename M::commands{}) <= newest);
 }
 
+template <class M>
+[[nodiscard]] std::vector<bytes> encode_silence([[maybe_unused]] const member_silent& what,
+                                                [[maybe_unused]] std::uint32_t version) {
+  if constexpr (requires { requires command_of<typename M::silence_command, M>; })
+    if (since_of<typename M::silence_command> <= version)
+      return {encode_command<M>(M::silence_command::of(what))};
+  return {};
+}
+
 template <class M> [[nodiscard]] machine_kind describe_kind() {
   if constexpr (combined_machine<M>)
     return combination<M>::describe_kind();
@@ -149,7 +158,8 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .sessions_since = sessions_since_of<M>(typename M::commands{}),
             .outdated_in = outdated_in<M>,
             .commands = single_commands<M>,
-            .common_from = common_from<M>};
+            .common_from = common_from<M>,
+            .encode_silence = encode_silence<M>};
 }
 
 template <class R> void list_request(wire::detail::layout_writer& to, std::uint32_t version) {

@@ -73,6 +73,7 @@ struct node_body : std::enable_shared_from_this<node_body> {
   [[nodiscard]] member_id id() const;
   [[nodiscard]] const machine_kind& kind() const;
   [[nodiscard]] bool accepts_types() const;
+  [[nodiscard]] interval election_timeout() const; ///< the longest; 0 for a client
   [[nodiscard]] contact address() const;
   [[nodiscard]] node_status status() const;
   [[nodiscard]] cluster_id called_cluster() const; ///< empty, except for a client

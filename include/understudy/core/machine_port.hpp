@@ -10,6 +10,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/member_silent.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
 
@@ -96,6 +97,7 @@ struct machine_kind {
   std::uint32_t common_from = 0; ///< the first version that counts for the whole service; 0: none
   /// The numbers of the members that have the same type as another member.
   std::vector<std::uint16_t> twin_members = {};
+  detail::silence_encoder encode_silence = nullptr;
 };
 
 /// The commands that one command has applied, in their order, each as if it had come by itself.

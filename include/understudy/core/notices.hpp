@@ -495,7 +495,7 @@ struct cluster_met {
 
 /// A call from inside this process; answered with a `local_answer` for the same ticket.
 struct local_call {
-  ticket id = {};
+  ticket id = {};         ///< 0: the monitor's own call, whose answer has no receiver
   request_body body = {}; ///< a command with no session is given the node's own
   instant deadline = {};
   bool urgent = false; ///< other nodes wait for the command, so its commit skips `commit_delay`

@@ -17,6 +17,7 @@
 #include <understudy/membership/administration/layout_watch.hpp>
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/administration/settings_watch.hpp>
+#include <understudy/membership/administration/silence_watch.hpp>
 #include <understudy/membership/administration/version_watch.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/alone.hpp>
@@ -133,6 +134,7 @@ public:
       return;
     if (what.founding)
       founding_.met(from, now);
+    silent_.probed(from, now);
     out.send(from, census(what.founding, now));
   }
 
@@ -374,6 +376,7 @@ public:
                           leadership_ && leadership_->must_stay());
       divergences_.pump(s);
       ends_.pump(s);
+      silent_.pump(*options_, s, ends_);
       links_.pump(s, presence_pause());
       if (!predecessor_.is_over())
         predecessor_.pump(*options_, s, silences_.voters_of(*view_.committed.content));
@@ -467,6 +470,7 @@ private:
 
   void on_relayed(member_id via, member_id from, census_request&, instant now, outbox& out) {
     signs_.saw_relayed(from, now, 2 * options_->election_timeout);
+    silent_.probed(from, now);
     out.send(via, relayed{.peer = from, .what = census(false, now)});
   }
 
@@ -664,6 +668,7 @@ private:
   leader_zone_keeper leader_zone_ = {};
   divergence_watch divergences_{options_->compares_digests};
   detail::end_watch ends_ = {};
+  detail::silence_watch silent_ = {};
   detail::voter_links links_ = {};
   detail::silences silences_ = {};
   detail::shutdowns shutdowns_ = {};

@@ -5,6 +5,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/log/backup_id.hpp>
 #include <understudy/core/log/recovered_state.hpp>
+#include <understudy/core/member_silent.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/enum_text.hpp>
@@ -93,6 +94,7 @@ struct monitor_options {
   wire::detail::build_types types = {}; ///< Internal: of the state machine; may be empty
   /// Internal: returns the drafts of the kinds that this node has hosted; may be empty.
   std::function<std::vector<std::uint64_t>()> kind_drafts = {};
+  detail::silence_encoder encode_silence = nullptr; ///< Internal: as in `machine_kind`
 };
 
 /// Maximum number of seeds.

@@ -71,8 +71,10 @@ public:
   }
 
   void handle(const mail::timed_work& what, std::uint32_t version) override {
-    if (!std::exchange(is_new_, false))
+    if (!std::exchange(is_new_, false)) {
       serving_.link->clock.reset();
+      serving_.link->has_doubted = false;
+    }
     post_from_outside(forget_type(actor_),
                       actor_task{[&to = serving_, what, version] { to.handle(what, version); }});
   }
@@ -96,6 +98,9 @@ public:
   [[nodiscard]] handler_times times(instant now) const override {
     return serving_.link->clock.read(now);
   }
+
+  [[nodiscard]] bool has_doubted() const override { return serving_.link->has_doubted; }
+  void end_doubt() override { serving_.link->is_doubted = false; }
 
   void stop() override { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
 

@@ -99,7 +99,7 @@ struct field_resets {
   }
 };
 
-/// Only the last three fields change.
+/// Only the fields from `is_discarded` on change.
 struct host_link {
   mail::address name;
   fencing_token token;
@@ -111,10 +111,20 @@ struct host_link {
   bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
   field_resets resets = {};
   std::atomic<bool> is_discarded = false;
+  std::atomic<bool> is_doubted = false;  ///< a silent host may still run this name
+  std::atomic<bool> has_doubted = false; ///< `is_sole` has shown that to the open message
   handler_clock clock = {};
   thread_grant grant = {};
 
   [[nodiscard]] bool is_held() const { return !is_discarded && lease.is_held(); }
+
+  /// Implements `named::is_held`.
+  [[nodiscard]] bool is_sole() {
+    if (!is_doubted)
+      return is_held();
+    has_doubted = true;
+    return false;
+  }
 };
 
 } // namespace understudy::structures::detail

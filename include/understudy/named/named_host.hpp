@@ -38,7 +38,7 @@ template <class... Ms> [[nodiscard]] std::vector<const std::type_info*> types_in
 } // namespace detail
 
 struct host_options {
-  /// Time for which a silent host blocks its names. At least 100 ms. While it has lapsed, no
+  /// Maximum time for which a dead host blocks its names. At least 100 ms. While it has lapsed, no
   /// handler begins. The actors are killed if the cluster does not confirm it within 30 s.
   interval lease = std::chrono::seconds{10};
   /// Time from the start of a handler, after which its actor is killed and the attempt counts.
@@ -52,8 +52,8 @@ struct host_options {
   /// Takes warnings, such as a failed attempt; may be empty. In a service, the default stands for
   /// the service's log.
   log_sink log = log_to_stderr;
-  /// The names of this host wait for its lease even if its process seems to have ended. So a false
-  /// alarm cannot make `is_held` true in two actors.
+  /// The names of this host wait for its lease even if its process is silent, or seems to have
+  /// ended. So a false alarm cannot make `is_held` true in two actors.
   bool keeps_lease = false;
   /// The version of all kinds, with the effects of `understudy::service_version`. 0: that of the
   /// combined machine, if it declares one.

@@ -182,6 +182,7 @@ private:
       tell([=, this] { host_->on_step(to, number, made, clock().now()); });
     };
     link->warn = [this, tell](const std::string& text) { tell([=, this] { warn(text); }); };
+    link->is_doubted = what.is_doubted;
     link->resets = resets_;
     link->resets.report = [this, tell](wire::detail::type_lister* type, std::uint32_t version) {
       tell([=, this] { host_->on_reset(type, version); });
@@ -363,6 +364,7 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   if (!terms)
     return tl::unexpected{std::move(terms.error())};
   terms->origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
+  terms->contact_limit = from.body().election_timeout();
   terms->threads = std::max<std::size_t>(terms->threads, std::thread::hardware_concurrency());
   const auto warn = host_log(options.log, from.body());
   terms->types = types_of(kinds, terms->version, from.body().accepts_types(), warn);

@@ -241,6 +241,24 @@ public:
                                      detail::valid_delay(delay)});
   }
 
+  /// Works like `set_timer`, but sends the message after `first`, and then in each `period` of log
+  /// time. The timer skips the ticks that it has missed, and continues after a failed tick. A
+  /// period is at least 1 ms. It needs version 5 of `mailboxes`.
+  template <class M>
+  void set_periodic_timer(std::string_view key, const M& what, any_interval period,
+                          any_interval first) const {
+    set_timer(key, what, first);
+    if (auto* effects = own_->effects_of("set_periodic_timer"))
+      effects->timers.push_back(
+          {std::string{key}, {}, std::max(detail::valid_delay(period), mail::period_min)});
+  }
+
+  /// Sends the first tick after one period.
+  template <class M>
+  void set_periodic_timer(std::string_view key, const M& what, any_interval period) const {
+    set_periodic_timer(key, what, period, period);
+  }
+
   /// The message of the timer never arrives, even if it already waits in the mailbox.
   void cancel_timer(std::string_view key) const {
     own_->change_timer("cancel_timer", {std::string{key}});
@@ -294,7 +312,10 @@ public:
 
   /// Returns false if another actor may serve this name, while no clock is over 5 % fast or slow.
   /// After a false alarm it can be true in two actors: see `host_options::keeps_lease`.
-  [[nodiscard]] bool is_held() const { return own_->link->is_held(); }
+  ///
+  /// It is also false while the previous host is only silent, and may still run. The attempt that
+  /// has seen this is discarded without a failure, and runs once more when that doubt ends.
+  [[nodiscard]] bool is_held() const { return own_->link->is_sole(); }
 
   /// Returns the version of the kinds that is in use. With `service_version`, the host resets
   /// the fields of later versions. Otherwise set none of them.

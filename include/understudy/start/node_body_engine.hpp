@@ -127,6 +127,10 @@ UNDERSTUDY_SEAM const machine_kind& node_body::kind() const {
   return *shared->kind;
 }
 
+UNDERSTUDY_SEAM interval node_body::election_timeout() const {
+  return shared->election_timeout;
+}
+
 UNDERSTUDY_SEAM bool node_body::accepts_types() const {
   return shared->accepts_types;
 }

@@ -161,6 +161,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.core.asks_to_lead_alone = !options.recover;
   options.core.machine_freezes = kind.can_freeze;
   options.monitor.election_timeout = options.core.election_timeout_max;
+  options.monitor.encode_silence = kind.encode_silence;
   options.monitor.restore = read_offer(options, kind.service);
   options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
 
@@ -182,6 +183,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->kind = &kind;
   shared->checks = what.checks;
   shared->accepts_types = options.accept_types;
+  shared->election_timeout = options.core.election_timeout_max;
   wire::detail::skipped_layers_log = log_to_stderr;
   status_notes first; // g++ 12 warns wrongly about an initializer here
   first.begun = system.clock().now();

@@ -16,6 +16,7 @@
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
+#include <understudy/structures/mailboxes/repair_requests.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
 #include <cstdint>
@@ -38,19 +39,31 @@ public:
   using erase_names = mail::erase_names;
   using set_key_limits = mail::set_key_limits;
   using get_key_usage = mail::get_key_usage;
+  using pause_names = mail::pause_names;
+  using resume_names = mail::resume_names;
+  using list_pauses = mail::list_pauses;
+  using set_aside = mail::set_aside;
+  using set_state = mail::set_state;
+  using inspect_name = mail::inspect_name;
+  using list_states = mail::list_states;
+  using list_largest = mail::list_largest;
 
   using commands = understudy::commands<
       mail::letter, mail::send, mail::join, mail::renew, mail::leave, mail::hand_over, mail::begin,
       mail::finish, revive, erase, raise_version, set_limits, mail::finish_timed, mail::introduce,
       mail::report_end, erase_names, mail::send_keyed, mail::finish_submitting, set_key_limits,
-      mail::claim, mail::declare_layouts>;
+      mail::claim, mail::declare_layouts, mail::enlist, mail::report_silence, mail::send_inner,
+      pause_names, resume_names, set_aside, set_state>;
   using queries
       = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
                             get_usage, mail::take_timed, list_names, list_oldest, describe_name,
-                            get_key_usage, mail::read_changes, mail::take_full, mail::read_layouts>;
+                            get_key_usage, mail::read_changes, mail::take_full, mail::read_layouts,
+                            mail::take_guarded, list_pauses, inspect_name, list_states,
+                            list_largest, mail::list_void_results>;
   using carrier = mail::finish_submitting;
+  using silence_command = mail::report_silence;
 
-  static constexpr structure_version machine_version{4};
+  static constexpr structure_version machine_version{5};
   using structure_for_strings = mailboxes; ///< every service describes that type
 
   void use_version(std::uint32_t version);
@@ -60,6 +73,7 @@ public:
   mail::message_number apply(const mail::letter& c, const applied_at& at);
   mail::send::reply apply(const mail::send& c, const applied_at& at);
   mail::send::reply apply(const mail::send_keyed& c, const applied_at& at);
+  mail::send::reply apply(const mail::send_inner& c, const applied_at& at);
   /// Internal: returns true if a message needs `raise_version{version}` first.
   [[nodiscard]] bool lags_behind(const mail::letter& c, std::uint32_t version) const;
   [[nodiscard]] mail::read_changes::reply query(const mail::read_changes& q) const;
@@ -74,6 +88,8 @@ public:
   bool apply(const mail::hand_over& c, const applied_at& at);
   bool apply(const mail::introduce& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end& c, const applied_at& at);
+  bool apply(const mail::enlist& c, const applied_at&);
+  std::uint64_t apply(const mail::report_silence& c, const applied_at& at);
   mail::claim::reply apply(const mail::claim& c, const applied_at&);
   bool apply(const mail::declare_layouts& c, const applied_at&);
   [[nodiscard]] mail::read_layouts::reply query(const mail::read_layouts&) const;
@@ -89,15 +105,26 @@ public:
   [[nodiscard]] mail::take::reply query(const mail::take& q) const;
   [[nodiscard]] mail::take_timed::reply query(const mail::take_timed& q, const read_at& at) const;
   [[nodiscard]] mail::take_full::reply query(const mail::take_full& q, const read_at& at) const;
+  [[nodiscard]] mail::take_guarded::reply query(const mail::take_guarded& q,
+                                                const read_at& at) const;
 
   // -- operators ----------------------------------------------------------------------------------
 
   bool apply(const revive& c, const applied_at& at);
-  bool apply(const erase& c, const applied_at&);
+  bool apply(const erase& c, const applied_at& at);
   mail::usage apply(const raise_version& c, const applied_at&);
   mail::usage apply(const set_limits& c, const applied_at&);
   mail::key_usage apply(const set_key_limits& c, const applied_at&);
   erase_names::reply apply(const erase_names& c, const applied_at& at);
+  bool apply(const pause_names& c, const applied_at& at);
+  bool apply(const resume_names& c, const applied_at& at);
+  bool apply(const set_aside& c, const applied_at& at);
+  set_state::reply apply(const set_state& c, const applied_at& at);
+  [[nodiscard]] list_pauses::reply query(const list_pauses&, const read_at& at) const;
+  [[nodiscard]] inspect_name::reply query(const inspect_name& q, const read_at& at) const;
+  [[nodiscard]] list_states::reply query(const list_states& q) const;
+  [[nodiscard]] list_largest::reply query(const list_largest& q) const;
+  [[nodiscard]] mail::list_void_results::reply query(const mail::list_void_results& q) const;
   [[nodiscard]] mail::name_page query(const list_names& q, const read_at& at) const;
   [[nodiscard]] mail::name_page query(const list_oldest& q, const read_at& at) const;
   [[nodiscard]] describe_name::reply query(const describe_name& q, const read_at& at) const;

@@ -47,6 +47,7 @@ struct node_context {
   std::unique_ptr<const detail::side_thread> replies;
   const machine_kind* kind = nullptr;           ///< set before the actors start
   bool accepts_types = false;                   ///< set before the actors start
+  interval election_timeout{0};                 ///< 0 for a client; set before the actors start
   std::shared_ptr<detail::state_checks> checks; ///< null for a client; set before the actors start
   call_intake calls;
   exit_latch exits;                     ///< counts the node's running actors

@@ -41,13 +41,16 @@ public:
       if (!leader || leader == who || known.announced == s.view.term || s.now - known.at >= recent)
         continue;
       known.announced = s.view.term;
-      const auto& in = s.roster();
-      s.out.tell(
-          node_event{.what = node_event::kind::process_ended,
-                     .who = who,
-                     .index = known.last,
-                     .risks_data = is_fragile(in, in.voters) || is_fragile(in, in.outgoing)});
+      s.out.tell(node_event{.what = node_event::kind::process_ended,
+                            .who = who,
+                            .index = known.last,
+                            .risks_data = risks_data(s.roster(), who)});
     }
+  }
+
+  /// Returns true if the end of one more process, after that of `lost`, can cost the majority.
+  [[nodiscard]] bool risks_data(const configuration& in, member_id lost) const {
+    return is_fragile(in, in.voters, lost) || is_fragile(in, in.outgoing, lost);
   }
 
 private:
@@ -62,15 +65,14 @@ private:
     term_number announced = {};
   };
 
-  /// Returns true if the end of one more process can cost these voters their majority for good.
-  [[nodiscard]] bool is_fragile(const configuration& in,
-                                const std::vector<member_id>& voters) const {
+  [[nodiscard]] bool is_fragile(const configuration& in, const std::vector<member_id>& voters,
+                                member_id lost) const {
     std::size_t durable = 0;
     std::size_t in_memory = 0;
     for (const auto id : voters) {
       if (const auto* one = find(in, id); one && one->durable)
         ++durable;
-      else if (!ends_.contains(id))
+      else if (id != lost && !ends_.contains(id))
         ++in_memory;
     }
     return in_memory > 0 && durable + in_memory - 1 <= voters.size() / 2;

@@ -68,6 +68,14 @@ public:
     added_.clear();
   }
 
+  /// Returns true if a message may wait for its window.
+  [[nodiscard]] bool has_held() const { return !crowded_.empty(); }
+
+  [[nodiscard]] bool is_holding(const std::string& to, ticket id) const {
+    const auto found = names_.find(to);
+    return found != names_.end() && found->second.held.contains(id);
+  }
+
   /// Lets the held requests go if they have enough time, because their process is about to end.
   void flush() {
     for (const auto& to : crowded_)

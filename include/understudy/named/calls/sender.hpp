@@ -16,6 +16,7 @@
 #include <understudy/named/calls/channel.hpp>
 #include <understudy/named/calls/name_windows.hpp>
 #include <understudy/named/calls/sender_check.hpp>
+#include <understudy/named/calls/sender_lookups.hpp>
 #include <understudy/structures/contender.hpp>
 
 #include <algorithm>
@@ -25,6 +26,7 @@
 #include <functional>
 #include <list>
 #include <map>
+#include <memory>
 #include <set>
 #include <span>
 #include <string>
@@ -48,7 +50,7 @@ public:
                  {.probe = encode_query<mailboxes>(read_states{}),
                   .on_new_cluster = [this] { seen_ = 0; },
                   .on_end = [this](const failure& why) { end_awaited(why); }}},
-        check_{driver} {}
+        check_{driver}, largest_{driver}, pauses_{driver} {}
 
   [[nodiscard]] ticket newest() const { return newest_; }
 
@@ -86,7 +88,25 @@ public:
     const bool is_request = wants_answer && !is_plain_send && what.delay == interval{0};
     open_.emplace_hint(open_.end(), newest_,
                        request{std::move(what), wants_answer, is_request, deadline, std::move(then),
-                               std::move(key), types});
+                               std::move(key), types, is_plain_send});
+  }
+
+  /// Adds the request of a handler, which needs version 5 of `mailboxes`. An earlier attempt may
+  /// have sent it, so each error is `outcome_unknown` unless `mailboxes` has refused the request.
+  void add_inner(letter what, asker by, instant deadline, const taker& then,
+                 const understudy::detail::kind_outline* types = nullptr) {
+    const auto before = newest_;
+    const auto is_judged = std::make_shared<bool>(false);
+    add(
+        std::move(what), true, deadline,
+        [then, is_judged](expected<bytes> got) {
+          if (!got && !*is_judged)
+            got.error().code = errc::outcome_unknown;
+          then(std::move(got));
+        },
+        {}, types);
+    if (newest_ != before)
+      open_.at(newest_).inner = std::make_unique<inner_part>(inner_part{std::move(by), is_judged});
   }
 
   [[nodiscard]] instant step(instant now) {
@@ -95,6 +115,8 @@ public:
     while (!deadlines_.empty() && deadlines_.begin()->first <= now)
       time_out(deadlines_.begin()->second);
     auto next_turn = advance();
+    next_turn = std::min(next_turn, pauses_.step(windows_.has_held(), now,
+                                                 [this](const auto& all) { release_paused(all); }));
     const auto open_before = open_.size();
     while (sending_.is_free(now) && has_fit_message(now)
            && !is_in_flight(open_.at(*unsent_.begin())))
@@ -113,6 +135,11 @@ private:
   /// Names with the same bucket count as one name.
   static constexpr std::size_t buckets = 16'384;
 
+  struct inner_part {
+    asker by;
+    std::shared_ptr<bool> is_judged; ///< `mailboxes` has looked its key up
+  };
+
   struct request {
     letter what;
     bool wants_answer = false;
@@ -121,10 +148,14 @@ private:
     taker then;
     std::string key;
     const understudy::detail::kind_outline* types = nullptr;
+    bool is_plain_send = false;
+    std::unique_ptr<inner_part> inner = nullptr;
     bool is_awaited = false;   ///< its `send` has ended
     bool is_held = true;       ///< it waits for the window of its name
     bool only_repeats = false; ///< it is refused, unless the mailbox knows its key
     std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
+
+    [[nodiscard]] bool has_key() const { return !key.empty() || inner; }
   };
 
   /// An open `send`.
@@ -132,6 +163,7 @@ private:
     std::vector<ticket> requests;
     std::bitset<buckets> names;
     bool has_keys = false;
+    bool has_inner = false;
     std::uint64_t seen = 0; ///< as in `send`
   };
 
@@ -158,7 +190,7 @@ private:
     const auto again = windows_.advance(now_, [&](ticket number, bool goes) {
       auto& one = open_.at(number);
       one.is_held = false;
-      one.only_repeats = !goes && !one.key.empty();
+      one.only_repeats = !goes && one.has_key();
       if (goes || one.only_repeats)
         unsent_.insert(number);
       else
@@ -167,6 +199,16 @@ private:
     for (const auto number : refused)
       refuse_for_load(number);
     return again;
+  }
+
+  /// Sends the held messages of paused names, so that `mailboxes` refuses the requests among them.
+  void release_paused(const detail::pause_table& all) {
+    for (auto& [number, one] : open_)
+      if (one.is_held && all.of(one.what.to) && windows_.is_holding(one.what.to, number)) {
+        windows_.end(one.what.to, number, false, now_);
+        one.is_held = false;
+        unsent_.insert(number);
+      }
   }
 
   void refuse_for_load(ticket number) {
@@ -197,13 +239,15 @@ private:
     sent.seen = std::ranges::count(flights_, seen_, &flight::seen) == 0 ? seen_ : 0;
     send batch{id_, sent.seen};
     std::vector<std::string> keys;
+    std::vector<asker> askers;
     auto space = sending_.space();
     for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
       const auto& one = open_.at(*i);
       const auto fits = check_.verdict_on(one.types, one.what, now);
       if (!fits || !*fits || !space.admits(one.what.size()) || is_in_flight(one))
         break;
-      batch.items.push_back({one.what, *i, one.wants_answer});
+      const auto mark = one.is_plain_send && one.wants_answer ? send::item::patient : 0;
+      batch.items.push_back({one.what, {i->value | mark}, one.wants_answer});
       if (one.only_repeats) // `accept_keyed` looks the key up before it refuses this delay
         batch.items.back().what.delay = interval{-1};
       batch.keep = std::clamp<interval>(one.deadline - now, batch.keep, duration_max);
@@ -212,7 +256,12 @@ private:
         keys.back() = one.key;
         sent.has_keys = true;
       }
-      space.add(one.what.size() + one.key.size());
+      if (one.inner) {
+        askers.resize(batch.items.size());
+        askers.back() = one.inner->by;
+        sent.has_inner = true;
+      }
+      space.add(one.what.size() + one.key.size() + (one.inner ? one.inner->by.of.name.size() : 0));
       sent.requests.push_back(*i);
       sent.names.set(one.bucket);
     }
@@ -223,7 +272,10 @@ private:
         seen_ = 0;
       flights_.erase(own);
     };
-    if (const auto limit = batch.keep; own->has_keys)
+    if (const auto limit = batch.keep; own->has_inner)
+      sending_.submit(send_inner{{std::move(batch), std::move(keys)}, std::move(askers)}, limit,
+                      then);
+    else if (own->has_keys)
       sending_.submit(send_keyed{std::move(batch), std::move(keys)}, limit, then);
     else
       sending_.submit(batch, limit, then);
@@ -234,8 +286,7 @@ private:
     for (auto one : got.refused) {
       if (one.body.text().starts_with(reused_key)) // no text here begins with a caller's data
         one.error = errc::sequence_reused;
-      if (const auto own = open_.find(one.request);
-          own != open_.end() && own->second.only_repeats && one.error == errc::rejected)
+      if (const auto* own = judge(one); own && own->only_repeats && one.error == errc::rejected)
         refuse_for_load(one.request);
       else
         end(one);
@@ -243,10 +294,27 @@ private:
     settle(sent, bytes{});
   }
 
-  /// A cluster without version 3 refuses a batch with keys. Its other messages are sent again.
+  [[nodiscard]] static ticket ticket_of(const answer& got) {
+    return {got.request.value & ~send::item::patient};
+  }
+
+  /// Returns the request of an answer from `mailboxes`, or null if it has ended.
+  const request* judge(const answer& got) {
+    const auto found = open_.find(ticket_of(got));
+    if (found == open_.end())
+      return nullptr;
+    if (const auto& inner = found->second.inner)
+      *inner->is_judged = true;
+    return &found->second;
+  }
+
+  /// An older cluster refuses a batch with keys, or with the requests of handlers. Its other
+  /// messages are sent again.
   void on_failure(const flight& failed, failure why) {
     const auto& sent = failed.requests;
-    if (failed.has_keys && why.code == errc::version_not_in_use)
+    if (failed.has_inner && why.code == errc::version_not_in_use)
+      why.detail = "the request of a handler needs version 5 of mailboxes: " + why.detail;
+    else if (failed.has_keys && why.code == errc::version_not_in_use)
       why.detail = "an idempotency key needs version 3 of mailboxes: " + why.detail;
     if (contender::may_have_effect(why.code))
       return settle(sent, fail(errc::outcome_unknown, why.detail));
@@ -257,7 +325,8 @@ private:
       const auto one = open_.find(number);
       if (one == open_.end())
         continue;
-      if (gives_up && (!failed.has_keys || !one->second.key.empty()))
+      const auto& own = one->second;
+      if (gives_up && (failed.has_inner ? own.inner != nullptr : !failed.has_keys || own.has_key()))
         end(number, tl::unexpected{why});
       else
         unsent_.insert(number);
@@ -288,7 +357,7 @@ private:
 
   void time_out(ticket number) {
     const auto& one = open_.at(number);
-    if (one.is_held && one.key.empty() && one.is_request)
+    if (one.is_held && !one.has_key() && one.is_request)
       return refuse_for_load(number);
     const auto& to = one.what.to;
     end(number,
@@ -306,9 +375,9 @@ private:
 
   void end(const answer& got) {
     if (got.error == errc::none)
-      end(got.request, got.body);
-    else
-      end(got.request, fail(got.error, std::string{got.body.text()}));
+      end(ticket_of(got), got.body);
+    else if (judge(got))
+      end(ticket_of(got), fail(got.error, std::string{got.body.text()}));
   }
 
   void end(ticket number, expected<bytes> how) {
@@ -320,13 +389,18 @@ private:
     unsent_.erase(number);
     windows_.end(ended.mapped().what.to, number, ended.mapped().is_awaited, now_);
     deadlines_.erase({ended.mapped().deadline, number});
-    ended.mapped().then(std::move(how));
+    if (!how && detail::largest_lookup::explains(how.error()))
+      largest_.explain(std::move(how.error()), std::move(ended.mapped().then), now_);
+    else
+      ended.mapped().then(std::move(how));
   }
 
   holder_id id_;
   channel sending_;
   understudy::detail::log_follower reading_;
   detail::sender_check check_;
+  detail::largest_lookup largest_;
+  detail::pause_lookup pauses_;
   std::map<ticket, request> open_;
   std::set<std::pair<instant, ticket>> deadlines_;
   std::vector<std::pair<ticket, understudy::detail::http_caller>> arrived_; ///< since the last step

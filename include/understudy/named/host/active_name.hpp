@@ -41,7 +41,7 @@ struct name_phases {
 
     running,
     backing_off, ///< after a failed attempt, in version 1 of `mailboxes`
-    withheld,    ///< as `waiting`, but outside of its lane while its slot drains
+    withheld,    ///< outside of its lane, while its slot drains or its doubt lasts
   };
 };
 
@@ -109,6 +109,8 @@ struct active_name {
   std::size_t asked = 0; ///< its position in the open call of its phase, from 1
   interval paused{0};    ///< time for which the process stood still during its running handler
   bool is_always_on = false;
+  bool is_paused = false;
+  bool is_large = false; ///< the host has warned that its state nears the limit
   std::unique_ptr<mail::activation> actor = nullptr;
   generation actor_number = {};
   bool is_new = false;    ///< the actor has concluded no message
@@ -118,6 +120,20 @@ struct active_name {
   std::optional<held_message> current = {};
   std::optional<held_message> next = {}; ///< can arrive before the reply to `finish`
   attempt_data attempt = {};
+
+  /// Returns true if no further handler of this name may begin here.
+  [[nodiscard]] bool is_barred() const { return home->closes || is_paused; }
+  [[nodiscard]] bool awaits_certainty() const {
+    return home->is_doubted && home->doubters.contains(name);
+  }
+  /// Returns the first phase of the current message.
+  [[nodiscard]] name_phase queue() const {
+    const auto& work = current->work;
+    const bool needs_trial = work.is_lone_trial || (work.is_suspect && work.id != passed);
+    return awaits_certainty() ? name_phase::withheld
+           : needs_trial      ? name_phase::suspect
+                              : name_phase::waiting;
+  }
 };
 
 } // namespace understudy::structures::detail

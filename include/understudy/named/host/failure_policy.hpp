@@ -76,6 +76,9 @@ struct failure_policy {
     if (format < 4 && understudy::detail::command_group::is_group(what.command))
       what = {{what.of, mail::ending::too_large,
                bytes{"a second submit needs version 4 of mailboxes"}}};
+    if (format < 5 && std::ranges::any_of(what.timers, &mail::timer_change::is_period))
+      what = {{what.of, mail::ending::too_large,
+               bytes{"a periodic timer needs version 5 of mailboxes"}}};
     if (what.how != mail::ending::handled)
       what.reply = what.reply.part(0, mail::reason_bytes_max);
     if (retries_errors && is_unheard_error(what, of))

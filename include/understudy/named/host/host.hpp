@@ -13,6 +13,7 @@
 
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/named/host/contact.hpp>
 #include <understudy/named/host/declaration.hpp>
 #include <understudy/named/host/end_reporter.hpp>
 #include <understudy/named/host/intake.hpp>
@@ -108,6 +109,7 @@ public:
       ends_.step(now);
     declaration_.step(now);
     results_.step(now);
+    in_.may_begin = contact_.step(has_unbegun_work(), now) && in_.is_held;
     trials_.step(ends_.is_introduced() ? trials_max : 1, now);
     if (update_.is_current())
       scheduler_.step(now);
@@ -115,10 +117,12 @@ public:
     slots_.hand_over(now);
     if (update_.is_current()) // further work would need a further check
       intake_.step(now);
-    return std::min({lease_wake, update_wake, in_.remarks.step(now), life_.wake_time(),
-                     slots_.wake_time(now), ends_.wake_time(now), results_.wake_time(now),
-                     trials_.wake_time(now), scheduler_.wake_time(now), claims_.wake_time(now),
-                     intake_.wake_time(now), declaration_.wake_time(now)});
+    has_ended() ? aside_.flush() : aside_.step(now);
+    return std::min({lease_wake, contact_.wake_time(now), aside_.wake_time(now), update_wake,
+                     in_.remarks.step(now), life_.wake_time(), slots_.wake_time(now),
+                     ends_.wake_time(now), results_.wake_time(now), trials_.wake_time(now),
+                     scheduler_.wake_time(now), claims_.wake_time(now), intake_.wake_time(now),
+                     declaration_.wake_time(now)});
   }
 
 private:
@@ -132,6 +136,14 @@ private:
                                                        generation actor) const {
     const auto found = names_.find(name);
     return found && (*found)->actor && (*found)->actor_number == actor ? found : std::nullopt;
+  }
+
+  [[nodiscard]] bool has_unbegun_work() const {
+    using phase = detail::name_phase;
+    return names_.count_except({phase::idle, phase::resting, phase::pausing, phase::stopping,
+                                phase::concluded, phase::finishing, phase::running,
+                                phase::withheld})
+           > 0;
   }
 
   /// An actor that is always on may have stopped its work during a lapse, so it starts again.
@@ -181,10 +193,12 @@ private:
   detail::name_table names_;
   detail::name_lifecycle life_{in_, names_};
   detail::host_claims claims_{in_, names_, life_};
-  detail::host_intake intake_{in_, slots_, names_, life_, claims_};
+  detail::aside_log aside_{in_};
+  detail::host_contact contact_{in_};
+  detail::host_intake intake_{in_, slots_, names_, life_, claims_, aside_};
   detail::host_trials trials_{in_, names_, life_};
   detail::host_scheduler scheduler_{in_, names_, life_, claims_};
-  detail::host_results results_{in_, names_, life_};
+  detail::host_results results_{in_, names_, life_, aside_};
   detail::host_declaration declaration_{in_};
   detail::host_update update_{in_};
   detail::end_reporter ends_{in_.calls, {in_.token, in_.terms.origin}};

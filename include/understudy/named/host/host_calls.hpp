@@ -30,6 +30,9 @@ public:
   /// Returns the time that the newest command has taken.
   [[nodiscard]] interval command_time() const { return command_time_; }
 
+  /// Returns the start of the newest command that has succeeded.
+  [[nodiscard]] instant newest_success() const { return newest_success_; }
+
   /// Takes the time at which the following calls begin.
   void step(instant now) { now_ = now; }
   void lose() { is_lost_ = true; }
@@ -45,6 +48,8 @@ public:
                  [this, is_query, began = now_, then = std::move(then)](const expected<reply>& got,
                                                                         instant now) {
                    command_time_ = is_query ? command_time_ : now - began;
+                   if (got && !is_query)
+                     newest_success_ = std::max(newest_success_, began);
                    got ? on_index(got->index) : on_error(got.error().code, is_query);
                    if (!is_lost_)
                      then(got, now);
@@ -78,6 +83,7 @@ private:
   log_index index_ = {};
   instant now_ = {};
   interval command_time_{0};
+  instant newest_success_ = instant::min();
   bool is_lost_ = false;
 };
 
@@ -108,6 +114,8 @@ struct host_context {
   log_index taken = {};          ///< of the newest work
   std::uint64_t placement = 0;   ///< changes when a host joins or leaves
   bool is_held = true;           ///< false while the lease has lapsed
+  bool may_begin = true;         ///< the lease is held, and no silence can have ended it
+  std::uint64_t state_bytes_max = UINT64_MAX; ///< unknown if the node lacks `take_guarded`
   work_reads reads = {};
   host_remarks remarks{driver};
   kind_census census = {};

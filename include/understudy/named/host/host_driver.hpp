@@ -66,6 +66,12 @@ public:
   /// Returns true if handlers whose results are discarded hold all threads of that pool.
   [[nodiscard]] virtual bool waits_in_vain() const { return false; }
   [[nodiscard]] virtual detail::handler_times times(instant now) const = 0;
+  /// Returns true if `is_held` was false since the start of the message, because of a doubt.
+  [[nodiscard]] virtual bool has_doubted() const { return false; }
+  /// Reports that no silent host can still run this name.
+  virtual void end_doubt() {}
+  /// Returns the name whose reply the handler waits for, if there is one.
+  [[nodiscard]] virtual address awaited() const { return {}; }
   /// Sends the actor an exit message that it may handle.
   virtual void stop() = 0;
 };
@@ -76,6 +82,7 @@ struct activation_start {
   fencing_token token = {};
   std::optional<payload> state = {};
   std::uint32_t version = 1;
+  bool is_doubted = false; ///< `is_held` is false until `end_doubt`
 };
 
 class host_driver : public call_driver {
@@ -119,6 +126,7 @@ struct host_terms {
   bool has_one_version = false;                            ///< `version` is that of the service
   std::uint32_t common_from = 0;                           ///< as in `machine_kind`
   expected<void> (*check)(const bytes& command) = nullptr; ///< as in `machine_kind`
+  interval contact_limit{0}; ///< see `host_contact`. 0: no leader reports a silence
 };
 
 } // namespace understudy::structures::mail

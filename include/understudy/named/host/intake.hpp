@@ -14,9 +14,9 @@
 /// message of its slots up to `seen_`, unless that is in such a gap or counts in `ignored_`.
 
 #include <understudy/following/log_follower.hpp>
+#include <understudy/named/host/aside_log.hpp>
 #include <understudy/named/host/claims.hpp>
 #include <understudy/named/host/lag.hpp>
-#include <understudy/named/host/trials.hpp>
 #include <understudy/named/host/work_query.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
@@ -34,8 +34,8 @@ namespace understudy::structures::detail {
 class host_intake : name_phases {
 public:
   host_intake(host_context& in, host_slots& slots, name_table& names, name_lifecycle& life,
-              host_claims& claims)
-      : in_{in}, slots_{slots}, names_{names}, life_{life}, claims_{claims} {}
+              host_claims& claims, aside_log& aside)
+      : in_{in}, slots_{slots}, names_{names}, life_{life}, claims_{claims}, aside_{aside} {}
 
   /// Each renewal is an entry, so the first reader soon gets a reply. A long silence under a
   /// held lease means that the node applies nothing. A node that only lags still replies.
@@ -54,12 +54,10 @@ public:
       read_newest(now);
     if (!gaps_.empty() && skipped_.is_free(now))
       read_skipped(now);
-    fatal_trials_.step(now);
   }
 
   [[nodiscard]] instant wake_time(instant now) const {
-    return std::min(
-        {newest_.wake_time(now), skipped_.wake_time(now), fatal_trials_.wake_time(now)});
+    return std::min(newest_.wake_time(now), skipped_.wake_time(now));
   }
 
 private:
@@ -85,7 +83,7 @@ private:
         return then(std::move(got), time);
       });
     };
-    query_.ask({in_.token, seen_, newest_page}, now, send,
+    query_.ask({{mail::take{in_.token, seen_, newest_page}}, replaced_through_}, now, send,
                [this](expected<work_reply> got, instant time) {
                  in_.reads.on_result(got ? errc::none : got.error().code, time);
                  return got && on_newest(*got, time);
@@ -101,10 +99,17 @@ private:
     in_.format = got.format;
     in_.other_hosts = got.other_hosts;
     in_.known = std::max(in_.known, newest_.index());
-    if (!got.slots.empty())
+    in_.state_bytes_max = got.state_bytes_max;
+    replaced_through_ = got.replaced_through;
+    if (std::exchange(sees_lease_, !got.has_ended) && got.has_ended)
+      in_.calls.lose();
+    else if (!got.slots.empty())
       follow_placement(got, now);
     if (in_.calls.is_lost())
       return false;
+    for (const auto& name : got.replaced)
+      if (const auto one = names_.find(name); one && (*one)->is_always_on)
+        life_.reload(*one, now);
     for (auto& first : got.first) {
       auto& home = slots_.of(first.of.name);
       auto* lane = lane_of(first, home);
@@ -117,7 +122,8 @@ private:
     }
     for (auto& first : got.pressed)
       press(std::move(first), now);
-    return !got.slots.empty() || !got.first.empty() || !got.pressed.empty();
+    return !got.slots.empty() || !got.first.empty() || !got.pressed.empty()
+           || !got.replaced.empty();
   }
 
   /// Takes a message that the first reader has passed before it was pressed.
@@ -137,13 +143,18 @@ private:
 
   /// The first reader now begins again with the oldest message.
   void follow_placement(const work_reply& got, instant now) {
-    fatal_trials_.add(slots_.follow(got, now));
+    aside_.add(slots_.follow(got, now));
+    if (in_.calls.is_lost())
+      return;
+    const pause_table pauses{got.pauses};
+    life_.follow(pauses, now);
     claims_.follow(got.seen.placement);
     ignored_ = 0;
     for (auto* one : std::exchange(gaps_, {}))
       one->skipped.reset();
     for (const auto& name : in_.terms.always_on) {
-      if (auto& home = slots_.of(name); may_start(name, home) && !names_.find(name)) {
+      if (auto& home = slots_.of(name);
+          may_start(name, home) && !pauses.of(name) && !names_.find(name)) {
         const auto added = names_.add(name, home, now);
         added->is_always_on = true;
         names_.move(added, loading, now);
@@ -179,7 +190,7 @@ private:
     const auto send = [this](const auto& query, auto then) {
       skipped_.ask(query, in_.known, in_.terms.lease, std::move(then));
     };
-    query_.ask({in_.token, {seen_.placement, lane.skipped->after}, mail::batch_max}, now, send,
+    query_.ask({{mail::take{in_.token, {seen_.placement, lane.skipped->after}}}}, now, send,
                [this, &lane, placement = seen_.placement,
                 through = lane.skipped->through](expected<work_reply> got, instant time) {
                  if (got && got->slots.empty() && placement == seen_.placement)
@@ -245,7 +256,7 @@ private:
   name_table& names_;
   name_lifecycle& life_;
   host_claims& claims_;
-  fatal_trial_log fatal_trials_{in_};
+  aside_log& aside_;
   work_query query_{in_};
   host_lag lag_{in_};
   understudy::detail::log_follower newest_{in_.calls,
@@ -254,6 +265,8 @@ private:
                                             .on_new_cluster = [this] { in_.calls.lose(); }}};
   mail::channel skipped_{in_.calls};
   mail::take::position seen_;
+  std::uint64_t replaced_through_ = UINT64_MAX;
+  bool sees_lease_ = false;      ///< false also until the node has applied the `join`
   std::vector<mail_lane*> gaps_; ///< the lanes with skipped messages, in the order of their turns
   std::size_t ignored_ = 0;      ///< messages of this placement that cannot run here
   std::set<std::string> lacked_;

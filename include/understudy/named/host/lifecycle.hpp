@@ -10,6 +10,7 @@
 #include <understudy/named/host/name_table.hpp>
 #include <understudy/named/host/update.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/structures/mailboxes/pause_table.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -25,6 +26,7 @@ public:
   struct trial_count {
     std::size_t open = 0;
     const active_name* newest = nullptr; ///< until its handler has returned
+    const active_name* lone = nullptr;   ///< until its verdict. It is then the only open trial
   };
 
   name_lifecycle(host_context& in, name_table& names) : in_{in}, names_{names} {}
@@ -52,11 +54,11 @@ public:
     one->attempt = {};
     one->current = std::exchange(one->next, std::nullopt);
     const auto* work = one->current ? &one->current->work : nullptr;
-    if (work && work->is_stateless && one->has_state)
-      one->actor = nullptr; // an operator has erased its state
-    if (work && !one->home->closes)
-      names_.move(one, work->is_suspect && work->id != one->passed ? suspect : waiting, now);
-    else if (one->home->closes || has_stopped)
+    if (work && (work->is_replaced || (work->is_stateless && one->has_state)))
+      one->actor = nullptr; // an operator has set or erased its state
+    if (work && !one->is_barred())
+      names_.move(one, one->queue(), now);
+    else if (one->is_barred() || (has_stopped && !one->is_always_on))
       retire(one, now);
     else if (one->is_always_on)
       names_.move(one, one->actor ? resting : pausing, now);
@@ -64,7 +66,7 @@ public:
 
   /// Lets the current message run as soon as it has a state and a thread.
   void prepare(name_place one, instant now) {
-    if (one->home->closes)
+    if (one->is_barred())
       proceed(one, now);
     else
       names_.move(one, one->actor || one->attempt.loaded ? ready : loading, now);
@@ -78,6 +80,8 @@ public:
     one->current->lane->policy->complete(what, work, in_.format);
     if (is_failure(what) || is_unheard_error(what, work))
       warn_of(*one, "has failed: " + std::string{what.reply.text()});
+    if (what.state)
+      look_at_size(*one, *what.state);
     one->attempt.result = std::move(what);
     one->is_new = false;
     names_.move(one, concluded, now);
@@ -95,6 +99,18 @@ public:
              now);
   }
 
+  /// Discards the actor and its attempt if its handler has seen a doubt. The result counts no
+  /// failure, and ends the trial, which must not delay the other names.
+  bool defer_for_doubt(name_place one, instant now) {
+    if (!one->actor->has_doubted())
+      return false;
+    if (one->home->is_doubted)
+      one->home->doubters.insert(one->name);
+    one->actor = nullptr;
+    conclude(one, {{one->current->work.of, mail::ending::crashed}, {}, {.is_deferral = true}}, now);
+    return true;
+  }
+
   /// Version 1 of `mailboxes` stores no pause, so the host keeps it.
   void back_off(name_place one, instant now) {
     end_trial(*one);
@@ -104,7 +120,7 @@ public:
   void begin_trial(name_place one, instant now) {
     UNDERSTUDY_ASSERT(!one->attempt.is_on_trial && !trials_.newest, "one trial begins at a time");
     one->attempt.is_on_trial = true;
-    trials_ = {trials_.open + 1, &*one};
+    trials_ = {trials_.open + 1, &*one, one->current->work.is_lone_trial ? &*one : nullptr};
     names_.move(one, beginning, now);
   }
 
@@ -128,8 +144,8 @@ public:
     one.actor_number = ++last_actor_;
     one.is_new = true;
     one.has_state = state.has_value();
-    one.actor
-        = in_.driver.start({one.name, last_actor_, one.home->token, std::move(state), in_.version});
+    one.actor = in_.driver.start({one.name, last_actor_, one.home->token, std::move(state),
+                                  in_.version, one.home->is_doubted});
   }
 
   void note_progress(instant now) { progress_at_ = now; }
@@ -141,13 +157,14 @@ public:
     measure(*one, now);
     names_.refund(*one);
     if (what == handler_step::needs_thread)
-      one->home->closes ? interrupt(one, now) : names_.move(one, blocked, now);
+      one->is_barred() ? interrupt(one, now) : names_.move(one, blocked, now);
   }
 
   void on_handled(name_place one, mail::timed_result what, instant now) {
     note_progress(now);
     measure(*one, now);
-    conclude(one, std::move(what), now);
+    if (!defer_for_doubt(one, now))
+      conclude(one, std::move(what), now);
   }
 
   /// Kills the actor. An open message that has begun counts a failed attempt.
@@ -156,6 +173,8 @@ public:
       in_.driver.warn(one->name + " has ended: " + reason);
     if ((one->in != running && one->in != blocked) || !measure(*one, now))
       return interrupt(one, now);
+    if (defer_for_doubt(one, now))
+      return;
     one->actor = nullptr;
     conclude(one, {{one->current->work.of, mail::ending::crashed, bytes{reason}}}, now);
   }
@@ -169,6 +188,37 @@ public:
       prepare(one, now);
     else if (one->in == resting || one->in == stopping)
       proceed(one, now);
+  }
+
+  // -- operators ----------------------------------------------------------------------------------
+
+  /// Takes the pauses and the doubts of a new placement, after which the host reads all its
+  /// messages again. A paused name drops its message and stops its actor, once no handler runs.
+  void follow(const pause_table& pauses, instant now) {
+    for (const auto one : names_.select([](const active_name&) { return true; })) {
+      if (one->actor && !one->home->is_doubted)
+        one->actor->end_doubt();
+      const bool was_paused = std::exchange(one->is_paused, pauses.of(one->name) != nullptr);
+      const auto in = one->in;
+      if (was_paused && !one->is_paused) {
+        const auto& held = one->next ? one->next : one->current;
+        one->newest = held ? held->work.of.turn : mail::turn_number{};
+      } else if (!was_paused && one->is_paused) {
+        if (in == blocked || (in == running && !one->actor->times(now).began))
+          interrupt(one, now);
+        else if (in != running && in != stopping && in != concluded && in != finishing)
+          proceed(one, now);
+      }
+    }
+  }
+
+  /// Restarts a name that is always on, because an operator has set its state. If it has a message,
+  /// that attempt is outdated, and its verdict ends the actor.
+  void reload(name_place one, instant now) {
+    if (one->in == loading)
+      names_.move(one, loading, now);
+    else if (one->in == resting || one->in == concluded || one->in == finishing)
+      interrupt(one, now);
   }
 
   // -- time ---------------------------------------------------------------------------------------
@@ -243,8 +293,18 @@ private:
   void end_trial(active_name& one) {
     if (trials_.newest == &one)
       trials_.newest = nullptr;
+    if (trials_.lone == &one)
+      trials_.lone = nullptr;
     if (std::exchange(one.attempt.is_on_trial, false))
       --trials_.open;
+  }
+
+  void look_at_size(active_name& one, const mail::payload& state) {
+    const auto limit = in_.state_bytes_max;
+    const bool was_large = std::exchange(one.is_large, mail::nears_limit(state, limit));
+    if (one.is_large && !was_large && state.data.size() <= limit)
+      in_.driver.warn("the state of " + one.name + " has " + std::to_string(state.data.size())
+                      + " bytes, which is near the state_bytes_max of " + std::to_string(limit));
   }
 
   /// Reads the times of the open message. Returns false if its handler has not begun.
@@ -273,7 +333,11 @@ private:
     if (began && *began + one->paused + limit > now)
       return names_.postpone(one, *began + one->paused);
     lacks_threads_ = lacks_threads_ || (!began && one->is_new && progress_at_ + limit <= now);
-    discard(one, "it has exceeded handle_limit", now);
+    const auto awaited = one->actor->awaited();
+    discard(one,
+            "it has exceeded handle_limit"
+                + (awaited.empty() ? "" : " while it waited for " + awaited),
+            now);
   }
 
   host_context& in_;

@@ -97,16 +97,16 @@ public:
     give_turns(*one);
   }
 
-  /// Returns the withheld names whose slots no longer drain to the front of their lanes.
+  /// Returns the withheld names that have nothing to wait for to the front of their lanes.
   void release_withheld(instant now) {
     auto& all = list(withheld);
     for (auto after = all.end(); after != all.begin();) {
       const auto one = std::prev(after);
-      if (one->home->drains) {
+      if (one->awaits_certainty() || (one->home->drains && one->queue() == waiting)) {
         after = one;
         continue;
       }
-      move(one, waiting, now);
+      move(one, one->queue(), now);
       auto& queue = list_of(*one);
       queue.splice(queue.begin(), queue, one);
     }

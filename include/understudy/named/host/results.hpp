@@ -4,6 +4,7 @@
 /// \file
 /// Commits the results of a host in batches, and acts on their verdicts.
 
+#include <understudy/named/host/aside_log.hpp>
 #include <understudy/named/host/lifecycle.hpp>
 
 #include <algorithm>
@@ -19,8 +20,8 @@ namespace understudy::structures::detail {
 /// Only the reply to a batch moves its names.
 class host_results : name_phases {
 public:
-  host_results(host_context& in, name_table& names, name_lifecycle& life)
-      : in_{in}, names_{names}, life_{life} {}
+  host_results(host_context& in, name_table& names, name_lifecycle& life, aside_log& aside)
+      : in_{in}, names_{names}, life_{life}, aside_{aside} {}
 
   void step(instant now) {
     while (names_.count(concluded) > lone_ && batches_.is_free(now))
@@ -151,7 +152,7 @@ private:
     const auto& result = one->attempt.result;
     life_.record(*one, outcome_of(result, got), now);
     if (got == mail::verdict::set_aside)
-      life_.warn_of(*one, "is set aside");
+      aside_.add(one->current->work.id, one->name);
     if (got == mail::verdict::repeated)
       one->passed = one->current->work.id; // before version 3, it stays suspect in `mailboxes`
     if (got == mail::verdict::done)
@@ -167,6 +168,7 @@ private:
   host_context& in_;
   name_table& names_;
   name_lifecycle& life_;
+  aside_log& aside_;
   mail::channel batches_{in_.calls, mail::channel::pipelined};
   /// For the results that go alone, so that the pauses after their failures delay no other result.
   mail::channel singles_{in_.calls, mail::channel::pipelined};

@@ -9,7 +9,7 @@
 /// turn. A handler that returns makes space in the round. A new round begins when a probe has
 /// passed through those queues, because an actor in an `await` never returns.
 ///
-/// Invariant: a handler begins only under a held lease and in an open slot.
+/// Invariant: a handler begins only under a held lease, in an open slot and without a pause.
 
 #include <understudy/named/host/claims.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
@@ -36,7 +36,9 @@ public:
   }
 
   void step(instant now) {
-    if (in_.is_held) {
+    if (in_.is_held && !in_.may_begin) { // the states load while the host asks the leader
+      names_.serve_in_turns(waiting, [&](name_place one) { return admit(one, now); });
+    } else if (in_.is_held) {
       serve_blocked(now);
       do
         names_.serve_in_turns(waiting, [&](name_place one) { return admit(one, now); });
@@ -115,7 +117,7 @@ private:
                        / static_cast<interval::rep>(names_.lanes_in(ready));
     if (lane.charged > interval{0} && lane.charged + cost > share)
       return false;
-    UNDERSTUDY_ASSERT(in_.is_held && !one->home->closes, "a handler begins in an open slot");
+    UNDERSTUDY_ASSERT(in_.may_begin && !one->is_barred(), "a handler begins in an open slot");
     if (!one->actor)
       life_.start_actor(*one);
     names_.move(one, running, now);
@@ -168,7 +170,7 @@ private:
     one->attempt.loaded.emplace(std::move(state));
     if (one->current)
       return life_.prepare(one, now);
-    if (in_.is_held && !one->home->closes)
+    if (in_.is_held && !one->is_barred())
       life_.start_actor(*one);
     life_.proceed(one, now);
   }

@@ -18,6 +18,7 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <set>
 #include <utility>
 
 namespace understudy::structures::detail {
@@ -31,6 +32,9 @@ struct host_slot {
   bool is_returned = false;
   bool is_surplus = false;
   bool is_contested = false; ///< starts no name that is always on
+  bool is_doubted = false;   ///< a silent host may still run its names
+  /// The names whose handlers have seen that doubt. They run again after its end.
+  std::set<mail::address> doubters = {};
   std::size_t names = 0;
   std::size_t handlers = 0;           ///< names in the phase `running`
   instant vacate_by = instant::max(); ///< the time at which its actors are killed
@@ -55,7 +59,7 @@ public:
   }
 
   /// Takes a new placement, and returns the slots that the host has gained.
-  slot_set follow(const mail::take_full::reply& got, instant now) {
+  slot_set follow(const mail::take_guarded::reply& got, instant now) {
     slot_set gained;
     has_surplus_ = is_closing_ = false;
     for (std::size_t i = 0; i < mail::slot_count; ++i) {
@@ -71,6 +75,9 @@ public:
       if (std::exchange(own.is_surplus, got.slots[i].is_surplus) != own.is_surplus)
         end_drain(own, now);
       own.is_contested = std::ranges::binary_search(got.contested, i, std::less{});
+      own.is_doubted = std::ranges::binary_search(got.doubted, i, std::less{});
+      if (!own.is_doubted && !std::exchange(own.doubters, {}).empty())
+        has_resumed_ = true;
       has_surplus_ = has_surplus_ || own.is_surplus;
       if (leaves_ || own.closes || own.token.value == 0)
         close(own, now);
@@ -95,7 +102,7 @@ public:
     begin_drains(end_long_drains(now), now);
   }
 
-  /// Returns true once after a drain has ended, and its slot has stayed open.
+  /// Returns true once after a doubt or a drain has ended, and its slot has stayed open.
   [[nodiscard]] bool has_resumed() { return std::exchange(has_resumed_, false); }
 
   /// Returns true once after a slot with names has closed, or has reached its `vacate_by`.

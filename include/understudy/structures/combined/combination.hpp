@@ -208,7 +208,8 @@ template <class M> struct combination {
                      .name_of = name_of,
                      .outdated_in = outdated_in,
                      .commands = {counts_in, is_within},
-                     .common_from = common_from<M>};
+                     .common_from = common_from<M>,
+                     .encode_silence = encode_silence};
     for_each_in(version_of<M>, [&]<class Tag>(Tag) {
       const machine_kind& one = kind_of<typename Tag::machine>();
       if (Tag::number == wire::adopted_member)
@@ -225,6 +226,17 @@ private:
     return ((Tags::number != Tag::number
              && std::is_same_v<typename Tags::machine, typename Tag::machine>)
             || ...);
+  }
+
+  [[nodiscard]] static std::vector<bytes> encode_silence(const member_silent& what,
+                                                         std::uint32_t version) {
+    std::vector<bytes> all;
+    for_each_in(version, [&]<class Tag>(Tag) {
+      const auto encode_one = kind_of<typename Tag::machine>().encode_silence;
+      for (const auto& one : encode_one(what, versions<Tag>::in(version)))
+        all.push_back(wire::address_request(Tag::number, one));
+    });
+    return all;
   }
 
   [[nodiscard]] static std::vector<std::uint16_t> counts_in(std::uint32_t version) {

@@ -14,6 +14,7 @@
 #include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/message_rules.hpp>
 #include <understudy/structures/mailboxes/name_rules.hpp>
+#include <understudy/structures/mailboxes/repair_rules.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/structures/mailboxes/send_rules.hpp>
 #include <understudy/structures/mailboxes/work_finder.hpp>
@@ -77,13 +78,19 @@ UNDERSTUDY_SEAM mail::message_number mailboxes::apply(const mail::letter& c, con
 }
 
 UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send& c, const applied_at& at) {
-  return detail::accept_batch(all_, c, {}, at);
+  return detail::accept_batch(all_, c, {}, {}, at);
 }
 
 UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send_keyed& c,
                                                    const applied_at& at) {
   require_version(3);
-  return detail::accept_batch(all_, c.batch, c.keys, at);
+  return detail::accept_batch(all_, c.batch, c.keys, {}, at);
+}
+
+UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send_inner& c,
+                                                   const applied_at& at) {
+  require_version(5);
+  return detail::accept_batch(all_, c.keyed.batch, c.keyed.keys, c.askers, at);
 }
 
 UNDERSTUDY_SEAM bool mailboxes::lags_behind(const mail::letter& c, std::uint32_t version) const {
@@ -136,6 +143,8 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::renew& c, const appli
 }
 
 UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::leave& c, const applied_at& at) {
+  if (all_.takeovers.end_doubt(c.host)) // a host leaves only after the end of its actors
+    all_.slots.change_placement(at);
   detail::remove_host(all_, c.host, {}, at);
   return {};
 }
@@ -156,9 +165,26 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::introduce& c, const applied_at
 
 UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_end& c, const applied_at& at) {
   require_version(2);
+  const auto doubts = all_.takeovers.doubts().size();
   const auto ended = all_.takeovers.take(c, all_.slots, at);
   detail::take_over(all_, ended, c.defers_trials, at);
+  if (all_.takeovers.doubts().size() != doubts)
+    all_.slots.change_placement(at);
   return ended.size();
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::enlist& c, const applied_at&) {
+  require_version(5);
+  const auto host = all_.slots.host_with(c.host);
+  if (host)
+    all_.takeovers.enlist(host);
+  return static_cast<bool>(host);
+}
+
+UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_silence& c,
+                                               const applied_at& at) {
+  require_version(5);
+  return detail::take_over_silent(all_, c, at);
 }
 
 UNDERSTUDY_SEAM mail::claim::reply mailboxes::apply(const mail::claim& c, const applied_at&) {
@@ -284,14 +310,24 @@ UNDERSTUDY_SEAM mail::take_full::reply mailboxes::query(const mail::take_full& q
   return detail::work_finder::find(all_, q, 4, at.stamp);
 }
 
+UNDERSTUDY_SEAM mail::take_guarded::reply mailboxes::query(const mail::take_guarded& q,
+                                                           const read_at& at) const {
+  auto found = detail::work_finder::find(all_, q, 5, at.stamp);
+  found.replaced_through = all_.replaced.read(q.replaced_through, found.replaced);
+  return found;
+}
+
 UNDERSTUDY_SEAM bool mailboxes::apply(const revive& c, const applied_at& at) {
   return all_.messages.revive(c.id, at);
 }
 
-UNDERSTUDY_SEAM bool mailboxes::apply(const erase& c, const applied_at&) {
-  if (!all_.messages.take_aside(c.id))
+UNDERSTUDY_SEAM bool mailboxes::apply(const erase& c, const applied_at& at) {
+  const auto erased = all_.messages.take_aside(c.id);
+  if (!erased)
     return false;
-  all_.keys.erase_open(c.id);
+  all_.forget(c.id);
+  if (erased->repeats()) // it has waited for space
+    all_.messages.continue_timer(*erased, at);
   return true;
 }
 
@@ -309,7 +345,8 @@ UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const appli
 }
 
 UNDERSTUDY_SEAM mail::usage mailboxes::apply(const set_limits& c, const applied_at&) {
-  all_.limits = c.limits;
+  if (std::exchange(all_.limits, c.limits).state_bytes_max != c.limits.state_bytes_max)
+    all_.count_large_states();
   return query(get_usage{});
 }
 
@@ -328,6 +365,53 @@ UNDERSTUDY_SEAM mail::erase_names::reply mailboxes::apply(const erase_names& c,
                                                           const applied_at& at) {
   require_version(2);
   return detail::erase_some(all_, c, at);
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const pause_names& c, const applied_at& at) {
+  require_version(5);
+  return detail::apply_pause(all_, c, at);
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const resume_names& c, const applied_at& at) {
+  require_version(5);
+  return detail::apply_resume(all_, c, at);
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const set_aside& c, const applied_at& at) {
+  require_version(5);
+  return detail::apply_set_aside(all_, c, at);
+}
+
+UNDERSTUDY_SEAM mail::set_state::reply mailboxes::apply(const set_state& c, const applied_at& at) {
+  require_version(5);
+  return detail::apply_set_state(all_, c, at);
+}
+
+UNDERSTUDY_SEAM mail::list_pauses::reply mailboxes::query(const list_pauses&,
+                                                          const read_at& at) const {
+  return detail::find_pauses(all_, at.stamp);
+}
+
+UNDERSTUDY_SEAM mail::inspect_name::reply mailboxes::query(const inspect_name& q,
+                                                           const read_at& at) const {
+  return detail::inspection_of(all_, detail::with_kind(q.kind, q.name), at.stamp);
+}
+
+UNDERSTUDY_SEAM mail::list_states::reply mailboxes::query(const list_states& q) const {
+  return detail::find_states(all_, q);
+}
+
+UNDERSTUDY_SEAM mail::list_largest::reply mailboxes::query(const list_largest& q) const {
+  return detail::find_largest(all_, q);
+}
+
+UNDERSTUDY_SEAM mail::list_void_results::reply
+mailboxes::query(const mail::list_void_results& q) const {
+  mail::list_void_results::reply found;
+  const auto& all = all_.void_results;
+  for (auto i = all.upper_bound({q.after, {UINT64_MAX}}); i != all.end(); ++i)
+    found.items.push_back({i->first.first, i->first.second, i->second});
+  return found;
 }
 
 UNDERSTUDY_SEAM mail::name_page mailboxes::query(const list_names& q, const read_at& at) const {
@@ -393,12 +477,23 @@ UNDERSTUDY_SEAM void mailboxes::measure(usage_meter& to) const noexcept {
     to.add("mailboxes", "keys", keys.keys);
     to.add("mailboxes", "key_bytes", keys.bytes, keys.limits.bytes_max);
   }
+  to.add("mailboxes", "large_states", all_.large_states);
+  if (all_.format < 5)
+    return;
+  const auto& pauses = all_.messages.pauses().all();
+  auto earliest = all_.last_renewal;
+  for (const auto& one : pauses)
+    earliest = std::min(earliest, one.second.since);
+  to.add("mailboxes", "pauses", pauses.size(), mail::pauses_max);
+  to.add("mailboxes", "oldest_pause_seconds",
+         static_cast<std::uint64_t>((all_.last_renewal - earliest) / std::chrono::seconds{1}));
 }
 
 UNDERSTUDY_SEAM std::optional<log_time> mailboxes::due() const {
   std::optional<log_time> earliest;
-  for (const auto one : {all_.slots.due(), all_.messages.due(), all_.answers.due(),
-                         all_.messages.pause_due(), all_.takeovers.due(), all_.keys.due()})
+  for (const auto one :
+       {all_.slots.due(), all_.messages.due(), all_.answers.due(), all_.messages.pause_due(),
+        all_.takeovers.due(), all_.keys.due(), all_.takeovers.doubt_due()})
     if (one && (!earliest || one < earliest))
       earliest = one;
   return earliest;
@@ -417,6 +512,9 @@ UNDERSTUDY_SEAM holder_id mailboxes::expire(const applied_at& at) {
     all_.messages.end_pause(at);
   } else if (all_.keys.due() == next) {
     all_.keys.expire();
+  } else if (all_.takeovers.doubt_due() == next) {
+    all_.takeovers.end_doubt(holder_id{all_.takeovers.earliest_doubt()->first});
+    all_.slots.change_placement(at);
   } else {
     all_.takeovers.expire();
     all_.slots.change_placement(at);

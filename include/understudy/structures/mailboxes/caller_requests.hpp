@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Defines the requests by which callers use version 3 of `mailboxes`: keys, and waits for changes.
+/// Defines the requests by which callers use later versions of `mailboxes`: keys, and changes.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/machine_version.hpp>
@@ -36,6 +36,27 @@ struct send_keyed {
 
   [[nodiscard]] std::pair<send, reply> as_older(const reply& got) const { return {batch, got}; }
   template <class Archive> void serialize(Archive& archive) { archive(batch, keys); }
+};
+
+/// The handler that sends a request. Its repetitions have the same target and count.
+struct asker {
+  attempt of = {};         ///< without a token: the request does not come from a handler
+  std::uint32_t count = 0; ///< of the attempt's earlier requests to this target
+  template <class Archive> void serialize(Archive& archive) { archive(of, count); }
+};
+
+/// A `send_keyed` with the requests of handlers. Such a request is accepted only while its attempt
+/// is open. A later attempt of that message gets the same reply, but repeats a refused request.
+struct send_inner {
+  static constexpr structure_version since{5};
+  using reply = send::reply;
+  send_keyed keyed = {};
+  std::vector<asker> askers = {}; ///< of the first items
+
+  [[nodiscard]] std::pair<send, reply> as_older(const reply& got) const {
+    return {keyed.batch, got};
+  }
+  template <class Archive> void serialize(Archive& archive) { archive(keyed, askers); }
 };
 
 struct key_limits {

@@ -11,6 +11,7 @@
 #include <understudy/structures/mailboxes/name_requests.hpp>
 
 #include <concepts>
+#include <cstddef>
 #include <string>
 
 namespace understudy::detail {
@@ -27,6 +28,12 @@ inline void add_parts(command_parts& to, const structures::mail::send& what) {
 
 inline void add_parts(command_parts& to, const structures::mail::send_keyed& what) {
   add_parts(to, what.batch);
+}
+
+inline void add_parts(command_parts& to, const structures::mail::send_inner& what) {
+  const auto& items = what.keyed.batch.items;
+  for (std::size_t i = 0; i < items.size(); ++i)
+    add_parts(to, items[i].what, i < what.askers.size() ? what.askers[i].of.name : "");
 }
 
 inline void add_parts(command_parts& to, const structures::mail::erase_names& what) {

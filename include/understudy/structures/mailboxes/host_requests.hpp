@@ -6,7 +6,9 @@
 
 #include <understudy/core/hex.hpp>
 #include <understudy/core/machine_version.hpp>
+#include <understudy/core/member_silent.hpp>
 #include <understudy/structures/combined/command_group.hpp>
+#include <understudy/structures/mailboxes/repair_requests.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
 #include <chrono>
@@ -25,6 +27,7 @@ inline constexpr std::size_t trials_max = 100;   ///< open at one host
 inline constexpr std::size_t timers_max = 1'000; ///< of one name
 inline constexpr std::size_t timer_key_bytes_max = 256;
 inline constexpr std::size_t label_bytes_max = 256; ///< a longer label of a host is cut
+inline constexpr interval period_min = std::chrono::milliseconds{1};
 inline constexpr interval retry_pause_min = std::chrono::milliseconds{100};
 /// A restored log skips more indexes than this, and no lease lasts for as many entries.
 inline constexpr std::uint64_t restore_gap = std::uint64_t{1} << 32;
@@ -42,6 +45,9 @@ struct timed_work : work {
   // Only a `full_work` encodes the next fields.
   std::uint64_t salt = 0;  ///< the random part of its key. 0: it is older than version 4
   bool is_pressed = false; ///< it has no caller, but a later message of its mailbox has
+  // Only a `take_guarded` reports the next fields.
+  bool is_replaced = false;   ///< an operator has set the state, which its actor may lack
+  bool is_lone_trial = false; ///< its name is on trial, so it runs beside no other trial
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<work&>(*this), age, failures, deferrals, is_stateless);
   }
@@ -99,6 +105,40 @@ struct take_full : take {
   }
 };
 
+/// A `take_full` with all that a host needs for the rules of version 5.
+struct take_guarded : take_full {
+  static constexpr structure_version since{5};
+  struct reply : take_full::reply {
+    // The next two fields are empty if the placement is unchanged.
+    std::vector<std::uint16_t> doubted = {}; ///< slots whose silent host may still run handlers
+    std::vector<pause_scope> pauses = {};
+
+    std::vector<turn_number> reloads = {};     ///< the work that `is_replaced`
+    std::vector<turn_number> lone_trials = {}; ///< the work that `is_lone_trial`
+    std::vector<address> replaced = {};        ///< names whose states an operator has set
+    std::uint64_t replaced_through = 0;        ///< for the next query
+    std::uint64_t state_bytes_max = 0;
+    bool has_ended = false; ///< the lease of the host has ended
+    template <class Archive> void serialize(Archive& archive) {
+      archive(static_cast<take_full::reply&>(*this), doubted, pauses, reloads, lone_trials,
+              replaced, replaced_through, state_bytes_max, has_ended);
+    }
+  };
+  std::uint64_t replaced_through = UINT64_MAX; ///< a new host skips all earlier replacements
+
+  [[nodiscard]] bool lacks_news(const reply& got) const {
+    return take_full::lacks_news(got) && got.replaced.empty();
+  }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(static_cast<take&>(*this), replaced_through);
+  }
+};
+
+/// Returns true from 80 % of the limit on.
+[[nodiscard]] inline bool nears_limit(const payload& state, std::uint64_t state_bytes_max) {
+  return state.data.size() >= state_bytes_max - state_bytes_max / 5;
+}
+
 /// Returns the text that identifies a message among all clusters.
 [[nodiscard]] inline std::string key_of(std::uint64_t salt, message_number id) {
   std::string key;
@@ -112,6 +152,9 @@ struct timer_change {
   std::string key = {};
   std::optional<payload> body = {};
   interval delay{0};
+
+  /// From version 5 on, a delay without a body is the period of the timer in the previous change.
+  [[nodiscard]] bool is_period() const { return !body && delay > interval{0}; }
   template <class Archive> void serialize(Archive& archive) { archive(key, body, delay); }
 };
 
@@ -240,6 +283,31 @@ struct report_end {
   bool defers_trials = false; ///< suspect messages wait for the deadline of the old lease
   template <class Archive> void serialize(Archive& archive) {
     archive(node, through, yields_to, defers_trials);
+  }
+};
+
+/// Records that a host follows the rules of version 5, and reads its work with `take_guarded`.
+struct enlist {
+  static constexpr structure_version since{5};
+  using reply = bool; ///< false: the lease has ended
+  fencing_token host = {};
+  template <class Archive> void serialize(Archive& archive) { archive(host); }
+};
+
+/// Ends the hosts of a node from which the leader receives nothing. Their slots are doubted until
+/// their leases would have ended, until they `leave`, or until their end is known.
+struct report_silence {
+  static constexpr structure_version since{5};
+  using reply = std::uint64_t; ///< number of hosts that have ended
+  member_id node = {};
+  log_index through = {};     ///< a host that has renewed its lease after this entry stays
+  bool defers_trials = false; ///< as in `report_end`
+
+  [[nodiscard]] static report_silence of(const understudy::detail::member_silent& what) {
+    return {what.who, what.through, what.risks_data};
+  }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(node, through, defers_trials);
   }
 };
 

@@ -6,7 +6,8 @@
 ///
 /// The first messages of a dead host are suspect, or only those that it has claimed. The next host
 /// records each of them as a trial before it runs. If that host dies too, its open trials are set
-/// aside.
+/// aside. From version 5 on, their names are then on trial: each further message is a trial, and a
+/// death with only that trial pauses the name.
 
 #include <understudy/core/refusal.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
@@ -20,11 +21,13 @@
 
 namespace understudy::structures::detail {
 
-/// Returns the open trials of a host, oldest first.
+/// Returns the open trials of a host, oldest first. A host drops the trials of paused names.
 [[nodiscard]] inline std::vector<mail::attempt> open_trials(const mail_store& in, holder_id host) {
   auto all = in.takeovers.of(host).earlier_trials;
   all.push_back(in.slots.hosts().at(host).trial);
-  std::erase_if(all, [&](const mail::attempt& one) { return !in.is_open(one); });
+  std::erase_if(all, [&](const mail::attempt& one) {
+    return !in.is_open(one) || in.messages.pauses().of(one.name);
+  });
   return all;
 }
 
@@ -35,7 +38,8 @@ inline void begin_trial(mail_store& in, const mail::attempt& of) {
     auto open = open_trials(in, host);
     if (std::ranges::count(open, of.turn, &mail::attempt::turn) > 0)
       return;
-    if (open.size() >= mail::trials_max)
+    // The end of a pause opens the trials again that the host has dropped.
+    if (open.size() >= mail::trials_max * (in.format >= 5 ? 2 : 1))
       refuse("the host has " + std::to_string(mail::trials_max) + " open trials");
     in.takeovers.change(host).earlier_trials = std::move(open);
   }
@@ -67,7 +71,8 @@ inline void suspect_claims_of(mail_store& in, holder_id host, const newest_claim
     const auto& slot = in.slots.of(one.what.to);
     // `work_finder` can hide a message that pauses or is suspect, so the host does not count it.
     if (slot.owner == host && slot.token.value <= terms.placement && !one.pauses()
-        && !one.is_suspect && turn > slot.suspect_through)
+        && !one.is_suspect && turn > slot.suspect_through && !in.is_on_trial(one.what.to)
+        && !in.messages.pauses().of(one.what.to))
       found.push_back(turn);
   }
   for (const auto turn : in.messages.claimed())
@@ -96,10 +101,18 @@ inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& a
     return remove_host(in, host, {}, at);
   const auto newest = in.messages.newest_turn();
   const auto* stored = in.claims.find_value(host);
-  const auto claim = stored && stored->is_complete ? *stored : newest_claim{};
+  const auto claim
+      = stored && stored->is_complete && in.knows_pauses(host) ? *stored : newest_claim{};
   if (claim.is_complete)
     suspect_claims_of(in, host, claim);
-  const auto trials = open_trials(in, host);
+  auto trials = open_trials(in, host);
+  if (trials.size() == 1 && in.is_on_trial(trials.front().name)) {
+    in.pause({trials.front().name},
+             "its handlers keep ending their hosts, the last time with "
+                 + mail_store::label_of(in.messages.first().at(trials.front().turn)),
+             at);
+    trials.clear();
+  }
   for (const auto& one : trials) {
     std::string why{mail::two_deaths};
     if (const auto last = trials.back().turn; one.turn != last)
@@ -120,6 +133,32 @@ inline void take_over(mail_store& in, const std::vector<holder_id>& ended, bool 
     in.takeovers.contest_slots_of(host, in.slots, defers_trials);
     remove_dead_host(in, host, at, defers_trials);
   }
+}
+
+/// Ends the hosts of a silent node, and returns their number.
+///
+/// Each host must know the rules for doubted slots. A host with open trials stays, because its end
+/// would set those messages aside for a mere pause.
+inline std::uint64_t take_over_silent(mail_store& in, const mail::report_silence& c,
+                                      const applied_at& at) {
+  std::vector<holder_id> ended;
+  bool has_successor = false;
+  for (const auto& [id, host] : in.slots.hosts()) {
+    const auto& its = in.takeovers.of(id);
+    if (!in.takeovers.is_enlisted(id))
+      return 0;
+    if (its.origin.node != c.node)
+      has_successor = has_successor || !host.leaves;
+    else if (its.may_end_early() && its.renewed <= c.through && open_trials(in, id).empty())
+      ended.push_back(id);
+  }
+  if (!has_successor)
+    return 0;
+  for (const auto host : ended) { // the next of them can get these slots
+    in.takeovers.doubt_slots_of(host, in.slots);
+    take_over(in, {host}, c.defers_trials, at);
+  }
+  return ended.size();
 }
 
 } // namespace understudy::structures::detail

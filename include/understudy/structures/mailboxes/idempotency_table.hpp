@@ -53,6 +53,7 @@ public:
     return bytes_ > limits_.bytes_max ? bytes_ - limits_.bytes_max : 0;
   }
 
+  [[nodiscard]] bool empty() const { return records_.empty(); }
   [[nodiscard]] const record* find(const key& which) const { return records_.find_value(which); }
 
   /// Returns true if the message has a key, and has not ended.

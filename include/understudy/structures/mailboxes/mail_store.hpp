@@ -13,10 +13,12 @@
 #include <understudy/structures/mailboxes/idempotency_table.hpp>
 #include <understudy/structures/mailboxes/layout_table.hpp>
 #include <understudy/structures/mailboxes/message_table.hpp>
+#include <understudy/structures/mailboxes/replacement_table.hpp>
 #include <understudy/structures/mailboxes/slot_table.hpp>
 #include <understudy/structures/mailboxes/takeover_table.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -36,6 +38,8 @@ struct newest_claim {
 };
 
 template <class = void> struct lazy_mail_store {
+  static constexpr std::uint32_t format_max = 5;
+
   std::uint32_t format = 1;  ///< the version of `mailboxes` that is in use
   std::uint32_t version = 1; ///< of the kinds
   mail::limits limits;
@@ -57,6 +61,16 @@ template <class = void> struct lazy_mail_store {
 
   layout_table layouts; ///< from version 4 on
 
+  // Version 5 has added the next fields.
+  /// The requests of handlers, by the id of the asking message. Each lasts as long as that message.
+  idempotency_table inner_keys;
+  replacement_table replaced;
+  std::uint64_t pause_placement = 0; ///< the placement with the newest change of the pauses
+
+  std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
+  /// See `mail::list_void_results`. No snapshot has them, so no command may depend on them.
+  cow_map<std::pair<log_index, mail::turn_number>, std::string> void_results;
+
   void use_format(std::uint32_t next) {
     format = next;
     messages.use_format(format);
@@ -71,7 +85,7 @@ template <class = void> struct lazy_mail_store {
   }
 
   [[nodiscard]] std::uint64_t total_bytes() const {
-    return state_bytes + messages.total_bytes() + answers.total_bytes();
+    return state_bytes + messages.total_bytes() + answers.total_bytes() + inner_keys.usage().bytes;
   }
 
   /// Returns the space for handlers, which must drain their mailboxes when senders are refused.
@@ -95,16 +109,65 @@ template <class = void> struct lazy_mail_store {
     return holds_slot && is_first;
   }
 
-  void note_change(const mail::address& name, const applied_at& at) {
+  [[nodiscard]] bool is_on_trial(const mail::address& name) const {
+    return format >= 5 && messages.has_fatal(name);
+  }
+
+  // -- states -------------------------------------------------------------------------------------
+
+  /// Erases the state if `next` is null.
+  void store_state(const mail::address& name, const mail::payload* next, const applied_at& at) {
+    const auto is_large = [&](const mail::payload* one) {
+      return one && mail::nears_limit(*one, limits.state_bytes_max) ? 1U : 0U;
+    };
+    const auto [place, is_new] = states.try_emplace(name);
+    const auto* before = is_new ? nullptr : &place->second;
+    state_bytes = state_bytes - size_of(name, before) + size_of(name, next);
+    large_states = large_states - is_large(before) + is_large(next);
+    if (next)
+      place->second = *next;
+    else
+      states.erase(place);
     if (format >= 3)
       changes.add(name, at.index);
   }
 
+  void count_large_states() {
+    large_states = 0;
+    for (const auto& one : std::as_const(states))
+      large_states += mail::nears_limit(one.second, limits.state_bytes_max) ? 1U : 0U;
+  }
+
+  // -- pauses -------------------------------------------------------------------------------------
+
+  bool pause(const mail::pause_scope& of, const std::string& reason, const applied_at& at) {
+    return messages.pause(of, reason, at.stamp) && announce_pauses(at);
+  }
+
+  bool resume(const mail::pause_scope& of, const applied_at& at) {
+    return messages.resume(of) && announce_pauses(at);
+  }
+
+  bool announce_pauses(const applied_at& at) {
+    if (!is_new()) // the first host reads them anyway
+      slots.change_placement(at);
+    pause_placement = slots.placement();
+    return true;
+  }
+
+  [[nodiscard]] bool knows_pauses(holder_id host) const {
+    const auto* newest = claims.find_value(host);
+    return (newest ? newest->placement : 0) >= pause_placement;
+  }
+
+  // -- the end of a message -----------------------------------------------------------------------
+
   /// Answers the callers that wait for a message now.
   void answer(const mail::stored_message& to, errc error, const bytes& body, const applied_at& at) {
     answers.add(to.caller, {to.request, error, body}, at);
-    for (const auto& one : keys.take_waiting(to.id))
-      answers.add(one.caller, {one.request, error, body}, at);
+    for (auto* table : {&keys, &inner_keys})
+      for (const auto& one : table->take_waiting(to.id))
+        answers.add(one.caller, {one.request, error, body}, at);
   }
 
   /// Answers the callers of a consumed message, and keeps its outcome for later repetitions.
@@ -112,6 +175,30 @@ template <class = void> struct lazy_mail_store {
                 const applied_at& at) {
     answer(ended, error, body, at);
     keys.end(ended.id, error, body, at.stamp);
+    if (error == errc::none)
+      inner_keys.end(ended.id, error, body, at.stamp);
+    forget(ended.id);
+    replaced.remove(ended.what.to);
+    if (ended.repeats())
+      messages.continue_timer(ended, at);
+  }
+
+  /// Removes the open key of a message that no longer exists, and the keys of its own requests.
+  void forget(mail::message_number id) {
+    keys.erase_open(id);
+    if (inner_keys.empty())
+      return;
+    inner_keys.erase_open(id);
+    const auto asking = std::to_string(id.value);
+    for (auto key = inner_keys.next(asking); key && key->first == asking;
+         key = inner_keys.next(asking))
+      inner_keys.erase(*key);
+  }
+
+  void cancel_timer(const mail::message_table::timer_name& which, const applied_at& at) {
+    for (const auto id : {messages.cancel_timer(which, at), messages.drop_spent_tick(which)})
+      if (id.value != 0)
+        forget(id);
   }
 
   [[nodiscard]] static std::string label_of(const mail::stored_message& one) {
@@ -123,36 +210,59 @@ template <class = void> struct lazy_mail_store {
   }
 
   /// The outcome is unknown, because an operator may revive the message.
-  mail::verdict set_aside(mail::turn_number turn, const std::string& why, const applied_at& at) {
-    auto message = messages.consume(turn, at);
+  void set_aside(mail::stored_message message, const std::string& why, const applied_at& at) {
     answer(message, errc::outcome_unknown, aside_text(message, why), at);
     message.caller = {};
-    messages.put_aside({message, why});
+    if (message.repeats()) {
+      forget(messages.drop_spent_tick({message.what.to, message.timer}));
+      messages.continue_timer(message, at);
+      message.is_spent = true;
+    }
+    messages.put_aside({std::move(message), why});
+  }
+
+  mail::verdict set_aside(mail::turn_number turn, const std::string& why, const applied_at& at) {
+    set_aside(messages.consume(turn, at), why, at);
     return mail::verdict::set_aside;
   }
 
+  void note_void(mail::turn_number turn, std::string why, const applied_at& at) {
+    constexpr std::size_t kept_max = 8'192;
+    void_results.insert_or_assign({at.index, turn}, std::move(why));
+    if (void_results.size() > kept_max)
+      void_results.erase(void_results.begin());
+  }
+
+  // -- snapshots ----------------------------------------------------------------------------------
+
   /// The bytes show their own format, because an application's type may contain `mailboxes`.
   template <class Archive> void serialize(Archive& archive) {
-    constexpr auto has_version_2 = std::uint64_t{1} << 63;
-    constexpr auto has_version_3 = std::uint64_t{1} << 62;
-    constexpr auto has_version_4 = std::uint64_t{1} << 61;
-    auto marked = state_bytes | (format >= 2 ? has_version_2 : 0)
-                  | (format >= 3 ? has_version_3 : 0) | (format >= 4 ? has_version_4 : 0);
+    const auto mark_of = [](std::uint32_t of) { return std::uint64_t{1} << (65 - of); };
+    auto marked = state_bytes;
+    for (std::uint32_t one = 2; one <= std::min(format, format_max); ++one)
+      marked |= mark_of(one);
     archive(limits, version, slots, states, marked, messages, answers);
-    if (marked & has_version_2)
+    if (marked & mark_of(2))
       archive(takeovers, first_renewal, last_renewal);
-    if (marked & has_version_3) {
+    if (marked & mark_of(3)) {
       archive(keys, changes, claims);
       messages.serialize_claims(archive);
     }
-    if (marked & has_version_4) {
+    if (marked & mark_of(4)) {
       messages.serialize_salts(archive);
       archive(layouts);
     }
+    if (marked & mark_of(5)) {
+      messages.serialize_pauses(archive);
+      takeovers.serialize_doubts(archive);
+      archive(inner_keys, replaced, pause_placement);
+    }
     if constexpr (Archive::is_loading::value) {
-      state_bytes = marked & ~(has_version_2 | has_version_3 | has_version_4);
-      use_format(std::max({format, marked & has_version_2 ? 2U : 1U,
-                           marked & has_version_3 ? 3U : 1U, marked & has_version_4 ? 4U : 1U}));
+      state_bytes = marked & (mark_of(format_max) - 1);
+      for (auto one = format + 1; one <= format_max; ++one)
+        format = marked & mark_of(one) ? one : format;
+      use_format(format);
+      count_large_states();
     }
   }
 };

@@ -10,12 +10,14 @@
 #include <understudy/structures/mailboxes/mail_store.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace understudy::structures::detail {
 
@@ -43,13 +45,47 @@ namespace understudy::structures::detail {
                        "message_bytes_max", in.limits.message_bytes_max);
 }
 
+/// A state may shrink above a lowered limit. `before` is null for a new name.
+[[nodiscard]] inline expected<void> check_state(const mail_store& in, const mail::payload* before,
+                                                const mail::payload& next) {
+  const bool grows = !before || next.data.size() > before->data.size();
+  return check_payload(in, "the state", next, "state_bytes_max",
+                       grows ? in.limits.state_bytes_max : UINT64_MAX);
+}
+
+/// Returns the period that follows the change at `position`, or 0 if that sets no periodic timer.
+[[nodiscard]] inline interval period_after(const mail_store& in, const mail::timed_result& r,
+                                           std::size_t position) {
+  const auto& all = r.timers;
+  const bool repeats = in.format >= 5 && all[position].body && position + 1 < all.size()
+                       && all[position + 1].is_period()
+                       && all[position + 1].key == all[position].key;
+  return repeats ? std::clamp(all[position + 1].delay, mail::period_min, duration_max)
+                 : interval{0};
+}
+
+/// A change of a timer, with its period.
+struct timer_order {
+  const mail::timer_change& change;
+  interval period;
+};
+
+[[nodiscard]] inline std::vector<timer_order> timer_orders(const mail_store& in,
+                                                           const mail::timed_result& r) {
+  std::vector<timer_order> all;
+  for (std::size_t i = 0; i<r.timers.size(); i += all.back().period> interval{0} ? 2U : 1U)
+    all.push_back({r.timers[i], period_after(in, r, i)});
+  return all;
+}
+
 [[nodiscard]] inline expected<void> check_timers(const mail_store& in,
                                                  const mail::timed_result& r) {
   if (r.timers.empty())
     return {};
   auto keys = r.erases ? std::set<std::string_view>{} : in.messages.timer_keys(r.of.name);
-  keys.erase(in.messages.first().at(r.of.turn).timer);
-  for (const auto& one : r.timers) {
+  if (const auto& ended = in.messages.first().at(r.of.turn); !ended.repeats())
+    keys.erase(ended.timer);
+  for (const auto& [one, period] : timer_orders(in, r)) {
     if (auto bad
         = check_range("the size of a timer's key", one.key.size(), 1, mail::timer_key_bytes_max))
       return fail(errc::rejected, std::move(*bad));
@@ -67,8 +103,9 @@ namespace understudy::structures::detail {
 
 [[nodiscard]] inline expected<void> check_result(const mail_store& in,
                                                  const mail::timed_result& r) {
-  if (auto bad = check_growth("the handler's messages", 0, r.letters.size() + r.timers.size(),
-                              "letters_max", in.limits.letters_max))
+  const auto sent = r.letters.size() + timer_orders(in, r).size();
+  if (auto bad
+      = check_growth("the handler's messages", 0, sent, "letters_max", in.limits.letters_max))
     return fail(errc::too_large, std::move(*bad));
   for (const auto& one : r.letters)
     if (auto good = check_letter(in, one); !good)
@@ -79,10 +116,7 @@ namespace understudy::structures::detail {
       = check_payload(in, "the reply", {r.reply}, "message_bytes_max", in.limits.message_bytes_max);
       !good || !r.state)
     return good;
-  const auto* before = in.states.find_value(r.of.name); // may shrink above a lowered limit
-  const bool grows = !before || r.state->data.size() > before->data.size();
-  return check_payload(in, "the state", *r.state, "state_bytes_max",
-                       grows ? in.limits.state_bytes_max : UINT64_MAX);
+  return check_state(in, in.states.find_value(r.of.name), *r.state);
 }
 
 /// Takes a message from outside. Full mailboxes accept those of handlers, or two actors could
@@ -103,12 +137,20 @@ inline expected<mail::message_number> accept_message(mail_store& in, mail::store
 }
 
 inline void change_timers(mail_store& in, const mail::timed_result& r, const applied_at& at) {
-  if (r.erases)
-    in.messages.cancel_timers(r.of.name, at);
-  for (const auto& one : r.timers) {
-    in.messages.cancel_timer({r.of.name, one.key}, at);
+  const auto& name = r.of.name;
+  if (r.erases) {
+    const auto keys = in.messages.timer_keys(name);
+    for (const auto& key : std::vector<std::string>(keys.begin(), keys.end()))
+      in.cancel_timer({name, key}, at);
+  }
+  for (const auto& [one, period] : timer_orders(in, r)) {
+    in.cancel_timer({name, one.key}, at);
     if (one.body)
-      in.messages.add({.what = {r.of.name, *one.body, one.delay}, .timer = one.key}, at);
+      in.messages.add({.what = {name, *one.body, one.delay},
+                       .timer = one.key,
+                       .period = period,
+                       .beat = period > interval{0} ? at.stamp + one.delay : log_time{}},
+                      at);
   }
 }
 
@@ -117,34 +159,34 @@ using result_submitter = std::function<bool(const bytes& command)>;
 
 inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
                                    const applied_at& at, const result_submitter& submit) {
-  if (const auto good = check_result(in, r); !good)
+  if (const auto good = check_result(in, r); !good) {
+    in.note_void(r.of.turn, "its message is set aside, because " + good.error().detail, at);
     return in.set_aside(r.of.turn, good.error().detail, at);
+  }
   const auto& first = in.messages.first().at(r.of.turn);
   const auto& name = r.of.name;
   const auto before = mail_store::size_of(name, in.states.find_value(name));
   const auto after = r.erases ? 0 : r.state ? mail_store::size_of(name, &*r.state) : before;
   const auto freed = first.size() + before;
   const bool has_key = in.keys.is_open(first.id);
-  const bool stores_reply = first.caller || has_key;
+  const bool stores_reply = first.caller || has_key || in.inner_keys.is_open(first.id);
   auto added = after + r.timer_bytes() + (stores_reply ? mail::item_bytes + r.reply.size() : 0);
   for (const auto& one : r.letters)
     added += one.size();
   if (added > freed && added - freed > in.free_bytes(has_key)) {
+    in.note_void(r.of.turn, "its message is set aside until there is space", at);
     in.messages.put_aside({in.messages.consume(r.of.turn, at),
                            "it waits for space below twice bytes_max", added - freed});
     return mail::verdict::set_aside;
   }
   // The command can change `in`, and even erase this name with its message.
-  if (submit && (!submit(r.command) || !in.messages.first().contains(r.of.turn)))
+  if (submit && (!submit(r.command) || !in.messages.first().contains(r.of.turn))) {
+    in.note_void(r.of.turn, "its command was refused, or has ended its attempt", at);
     return mail::verdict::outdated;
+  }
   const auto message = in.messages.consume(r.of.turn, at);
-  in.state_bytes = in.state_bytes - before + after;
-  if (r.erases)
-    in.states.erase(name);
-  else if (r.state)
-    in.states.insert_or_assign(name, *r.state);
   if (r.erases || r.state)
-    in.note_change(name, at);
+    in.store_state(name, r.erases ? nullptr : &*r.state, at);
   in.conclude(message, errc::none, r.reply, at);
   for (const auto& one : r.letters)
     in.messages.add({one}, at);
@@ -155,8 +197,10 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
 /// `submit` is set if the result has a command.
 inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, const applied_at& at,
                                   const result_submitter& submit = {}) {
-  if (!in.is_open(r.of))
+  if (!in.is_open(r.of)) {
+    in.note_void(r.of.turn, "its attempt had already ended", at);
     return mail::verdict::outdated;
+  }
   if (r.how == mail::ending::handled)
     return commit_result(in, r, at, submit);
   const auto turn = r.of.turn;
@@ -169,7 +213,7 @@ inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, c
     in.messages.mark_suspect(turn, false); // its host has survived it
   if (r.how == mail::ending::too_large)
     return in.set_aside(turn, reason, at);
-  const auto attempts = std::min(r.again.attempts, mail::stored_message::more_follows);
+  const auto attempts = std::min(r.again.attempts, mail::stored_message::tick_follows);
   if (!r.again.is_deferral && in.messages.first().at(turn).attempts + 1 >= attempts)
     return in.set_aside(turn, "its last attempt has failed: " + reason, at);
   const auto least = r.again.is_deferral ? mail::retry_pause_min : interval{0};

@@ -8,10 +8,12 @@
 #include <understudy/containers/cow_set.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>
+#include <understudy/structures/mailboxes/pause_table.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/structures/mailboxes/salt_table.hpp>
 #include <understudy/structures/mailboxes/stored_message.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <iterator>
 #include <optional>
@@ -47,7 +49,7 @@ public:
   [[nodiscard]] const cow_map<turn_number, stored_message>& first() const { return first_; }
   [[nodiscard]] const cow_map<message_number, aside_message>& aside() const { return aside_; }
 
-  /// Returns the turns of the first messages, by their arrival.
+  /// Returns the turns of the first messages, by their arrival. Paused names are left out.
   [[nodiscard]] const cow_set<std::pair<log_time, turn_number>>& arrivals() const {
     return arrivals_;
   }
@@ -55,6 +57,16 @@ public:
   /// Returns the names at which a caller has joined a first message without a caller, by the place
   /// of that caller. Places and turns come from one sequence.
   [[nodiscard]] const cow_map<std::uint64_t, address>& presses() const { return presses_; }
+
+  [[nodiscard]] const detail::pause_table& pauses() const { return pauses_; }
+
+  /// Returns true if the name has a message that is set aside for two deaths.
+  [[nodiscard]] bool has_fatal(const address& name) const {
+    if (fatal_.empty())
+      return false;
+    const auto found = fatal_.lower_bound({name, {}});
+    return found != fatal_.end() && found->first == name;
+  }
 
   /// See `salt_table::of`.
   [[nodiscard]] std::optional<std::uint64_t> salt_of(message_number id) const {
@@ -90,6 +102,16 @@ public:
       ++next;
   }
 
+  /// Calls `use(message)` for each message that is not set aside.
+  template <class Use> void visit_unfinished(Use use) const {
+    for (const auto& one : first_)
+      use(one.second);
+    for (const auto& one : later_)
+      use(one.second);
+    for (const auto& one : delayed_)
+      use(one.second);
+  }
+
   /// Returns how many messages of a name are delayed and set aside, up to `most` in all.
   [[nodiscard]] std::pair<std::uint64_t, std::uint64_t> count_held(const address& name,
                                                                    std::size_t most) const {
@@ -109,7 +131,7 @@ public:
     return delayed_.empty() ? std::nullopt : std::optional{delayed_.begin()->first.first};
   }
 
-  [[nodiscard]] std::optional<log_time> pause_due() const { return pauses_.due(); }
+  [[nodiscard]] std::optional<log_time> pause_due() const { return resumptions_.due(); }
 
   /// Returns none unless the message is delayed.
   [[nodiscard]] std::optional<log_time> end_of_delay(const address& name, message_number id) const {
@@ -158,8 +180,11 @@ public:
     put_back(std::move(message), at);
   }
 
+  /// Outdates the open attempt of a first message, and counts no failure. Ends its pause.
+  void renew_turn(turn_number turn, const applied_at& at) { put_back(take_first(turn), at); }
+
   /// Gives the message with the time `pause_due()` a new turn.
-  void end_pause(const applied_at& at) { put_back(take_first(pauses_.earliest()), at); }
+  void end_pause(const applied_at& at) { renew_turn(resumptions_.earliest(), at); }
 
   /// Removes and returns a first message. The next message of its mailbox gets a turn.
   stored_message consume(turn_number turn, const applied_at& at) {
@@ -189,6 +214,27 @@ public:
     return box.size > 0 ? std::optional{consume(box.turn, at)} : std::nullopt;
   }
 
+  /// Removes a message that is not set aside. It searches all messages, because none has an index
+  /// by its id.
+  std::optional<stored_message> take_unfinished(message_number id, const applied_at& at) {
+    const auto has_id = [id](const auto& one) { return one.second.id == id; };
+    if (const auto one = std::find_if(first_.cbegin(), first_.cend(), has_id); one != first_.cend())
+      return consume(one->first, at);
+    if (const auto one = std::find_if(later_.cbegin(), later_.cend(), has_id); one != later_.cend())
+      return take_later(address{one->first.first}, one->first.second);
+    const auto one = std::find_if(delayed_.cbegin(), delayed_.cend(), has_id);
+    return one != delayed_.cend() ? std::optional{take_delayed(one->first)} : std::nullopt;
+  }
+
+  // -- pauses -------------------------------------------------------------------------------------
+
+  /// See `pause_table::add`.
+  bool pause(const pause_scope& of, const std::string& reason, log_time now) {
+    return pauses_.add(of, {reason, now}) && (index_arrivals(of), true);
+  }
+
+  bool resume(const pause_scope& of) { return pauses_.remove(of) && (index_arrivals(of), true); }
+
   // -- timers -------------------------------------------------------------------------------------
 
   /// The keys are valid until the table changes.
@@ -204,24 +250,42 @@ public:
     return timers_.at(which).id;
   }
 
-  /// Removes the message of a timer, wherever it is.
-  void cancel_timer(const timer_name& which, const applied_at& at) {
+  /// Returns 0 for a timer that fires once.
+  [[nodiscard]] interval period_of(const timer_name& which) const {
+    return timers_.at(which).period;
+  }
+
+  /// Removes the message of a timer, wherever it is. Returns its id, or 0.
+  message_number cancel_timer(const timer_name& which, const applied_at& at) {
     const auto* found = timers_.find_value(which);
     if (!found)
-      return;
+      return {};
     const auto& name = which.first;
-    if (outside_.contains({name, found->id}))
-      take_outside(name, found->id);
+    const auto id = found->id;
+    if (outside_.contains({name, id}))
+      take_outside(name, id);
     else if (later_.contains({name, found->place}))
       take_later(name, found->place);
     else
       consume(mailbox_of(name).turn, at);
+    return id;
   }
 
-  void cancel_timers(const address& name, const applied_at& at) {
-    const auto keys = timer_keys(name);
-    for (const auto& key : std::vector<std::string>(keys.begin(), keys.end()))
-      cancel_timer({name, key}, at);
+  /// Removes the tick of a periodic timer that is set aside. Returns its id, or 0.
+  message_number drop_spent_tick(const timer_name& which) {
+    const auto* found = spent_ticks_.find_value(which);
+    return found ? take_aside(*found)->id : message_number{};
+  }
+
+  /// Adds the first tick after now, in the rhythm of a tick that has left the table.
+  void continue_timer(const stored_message& ended, const applied_at& at) {
+    const auto passed = at.stamp < ended.beat ? 0 : (at.stamp - ended.beat) / ended.period;
+    const auto beat = ended.beat + (passed + 1) * ended.period;
+    add({.what = {ended.what.to, ended.what.body, beat - at.stamp},
+         .timer = ended.timer,
+         .period = ended.period,
+         .beat = beat},
+        at);
   }
 
   // -- messages that are set aside ----------------------------------------------------------------
@@ -241,10 +305,12 @@ public:
     discount(message);
     outside_.erase({message.what.to, id});
     need_space_.erase(id);
+    fatal_.erase({message.what.to, id});
     aside_.erase(id);
     return message;
   }
 
+  /// A spent tick returns as an ordinary message, because its timer has a later tick.
   bool revive(message_number id, const applied_at& at) {
     const bool has_failed = !need_space_.contains(id);
     auto message = take_aside(id);
@@ -252,6 +318,10 @@ public:
       return false;
     if (has_failed)
       message->deferrals = message->attempts = 0;
+    if (std::exchange(message->is_spent, false)) {
+      message->timer.clear();
+      message->period = {};
+    }
     append(std::move(*message), at);
     return true;
   }
@@ -303,10 +373,19 @@ public:
   /// Version 4 has added the salts. They follow the claims.
   template <class Archive> void serialize_salts(Archive& archive) { archive(salts_); }
 
+  /// Version 5 has added the pauses. They follow the salts.
+  template <class Archive> void serialize_pauses(Archive& archive) {
+    archive(pauses_);
+    if constexpr (Archive::is_loading::value)
+      for (const auto& one : pauses_.all())
+        index_arrivals(one.first);
+  }
+
 private:
   struct timer {
     message_number id = {};
     std::uint64_t place = 0; ///< at which it has entered `later_`
+    interval period{0};
   };
 
   static void require(bool is_in_place) {
@@ -349,7 +428,7 @@ private:
     claimed_.erase(turn);
     arrivals_.erase({message.arrived, turn});
     if (message.pauses())
-      pauses_.move(turn, std::exchange(message.resumes, {}), std::nullopt);
+      resumptions_.move(turn, std::exchange(message.resumes, {}), std::nullopt);
     return message;
   }
 
@@ -379,20 +458,41 @@ private:
   // -- derived data -------------------------------------------------------------------------------
 
   void index_first(turn_number turn, const stored_message& added) {
-    arrivals_.emplace(added.arrived, turn);
+    if (!pauses_.of(added.what.to))
+      arrivals_.emplace(added.arrived, turn);
     if (added.pauses())
-      pauses_.move(turn, std::nullopt, added.resumes);
+      resumptions_.move(turn, std::nullopt, added.resumes);
+  }
+
+  /// Updates `arrivals_` for the names of a pause that has begun or ended.
+  void index_arrivals(const pause_scope& of) {
+    for (auto box = std::as_const(boxes_).lower_bound(of.name);
+         box != boxes_.cend()
+         && (of.is_prefix ? box->first.starts_with(of.name) : box->first == of.name);
+         ++box) {
+      const std::pair arrival{first().at(box->second.turn).arrived, box->second.turn};
+      if (pauses_.of(box->first))
+        arrivals_.erase(arrival);
+      else
+        arrivals_.insert(arrival);
+    }
   }
 
   void count(const stored_message& added, std::uint64_t place = 0) {
     bytes_ += added.size();
-    if (!added.timer.empty())
-      require(timers_.try_emplace({added.what.to, added.timer}, timer{added.id, place}).second);
+    if (added.is_spent)
+      require(spent_ticks_.try_emplace({added.what.to, added.timer}, added.id).second);
+    else if (!added.timer.empty())
+      require(
+          timers_.try_emplace({added.what.to, added.timer}, timer{added.id, place, added.period})
+              .second);
   }
 
   void discount(const stored_message& removed) {
     bytes_ -= removed.size();
-    if (!removed.timer.empty())
+    if (removed.is_spent)
+      spent_ticks_.erase({removed.what.to, removed.timer});
+    else if (!removed.timer.empty())
       timers_.erase({removed.what.to, removed.timer});
   }
 
@@ -423,6 +523,8 @@ private:
     bytes_ += added.reason.size();
     if (added.space > 0)
       need_space_.insert(added.message.id);
+    if (added.reason.starts_with(two_deaths))
+      fatal_.emplace(added.message.what.to, added.message.id);
   }
 
   std::uint32_t format_ = 1;
@@ -433,15 +535,18 @@ private:
   cow_map<message_number, aside_message> aside_;
   cow_set<turn_number> claimed_;
   detail::salt_table salts_;
+  detail::pause_table pauses_;
 
   // Derived from the messages.
   cow_map<address, mailbox> boxes_; ///< only those with a message
   /// The messages outside their mailboxes: delayed until a time, or set aside.
   cow_map<std::pair<address, message_number>, std::optional<log_time>> outside_;
   cow_map<timer_name, timer> timers_;
+  cow_map<timer_name, message_number> spent_ticks_;
+  cow_set<std::pair<address, message_number>> fatal_;
   cow_set<std::pair<log_time, turn_number>> arrivals_;
   cow_map<std::uint64_t, address> presses_;
-  deadline_index<turn_number> pauses_;
+  deadline_index<turn_number> resumptions_;
   cow_set<message_number> need_space_;
   std::uint64_t bytes_ = 0;
 };

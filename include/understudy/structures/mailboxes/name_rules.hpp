@@ -101,12 +101,10 @@ description_of(const mail_store& in, const mail::address& name, log_time now) {
 /// An idle actor may have the state in its memory. Its host discards that actor at the next
 /// message, which `is_stateless`. A host without `take_timed` loses the token of the slot instead.
 inline bool erase_state(mail_store& in, const mail::address& name, const applied_at& at) {
-  const auto* state = in.states.find_value(name);
-  if (!state)
+  if (!in.states.contains(name))
     return false;
-  in.state_bytes -= mail_store::size_of(name, state);
-  in.states.erase(name);
-  in.note_change(name, at);
+  in.store_state(name, nullptr, at);
+  in.replaced.remove(name);
   if (const auto host = in.slots.of(name).owner;
       host && in.takeovers.of(host).introduced == log_index{})
     in.slots.replace_token(name, at);
@@ -132,7 +130,7 @@ inline mail::erase_names::reply erase_some(mail_store& in, const mail::erase_nam
       const bool was_first = has_mail && in.messages.mailbox_of(*name).size == 0;
       in.answer(*last, was_first ? errc::outcome_unknown : errc::rejected,
                 bytes{*name + " was erased with its messages"}, at);
-      in.keys.erase_open(last->id);
+      in.forget(last->id);
     } else if (const auto key = in.keys.next(*name); key && key->first == *name) {
       ++keys;
       in.keys.erase(*key);

@@ -98,6 +98,14 @@ struct send {
     letter what = {};
     ticket request = {};
     bool wants_answer = false;
+
+    /// Marks the `request` of a plain `send` of CAF. Nobody waits for its answer, so a pause lets
+    /// it wait.
+    static constexpr std::uint64_t patient = std::uint64_t{1} << 63;
+
+    [[nodiscard]] bool is_request() const {
+      return wants_answer && what.delay == interval{0} && (request.value & patient) == 0;
+    }
     template <class Archive> void serialize(Archive& archive) {
       archive(what, request, wants_answer);
     }

@@ -16,7 +16,7 @@ struct stored_message {
   holder_id caller = {}; ///< 0: the message needs no answer
   ticket request = {};
   message_number id = {};
-  std::uint32_t attempts = 0; ///< that have failed; less than `more_follows`
+  std::uint32_t attempts = 0; ///< that have failed; less than `tick_follows`
   bool is_suspect = false;
 
   // Only version 2 sets the next fields.
@@ -25,25 +25,39 @@ struct stored_message {
   log_time resumes = {};  ///< the end of the pause of a first message
   std::uint64_t deferrals = 0;
 
+  // Only version 5 sets the next fields, for a tick of a periodic timer.
+  interval period{0};
+  log_time beat = {};    ///< the time at which this tick is due
+  bool is_spent = false; ///< the tick is set aside, and its timer has continued
+
   /// Marks `attempts` in a snapshot if the fields of version 2 follow.
   static constexpr std::uint32_t more_follows = std::uint32_t{1} << 31;
+  /// Marks `attempts` in a snapshot if the fields of a tick follow those.
+  static constexpr std::uint32_t tick_follows = std::uint32_t{1} << 30;
 
   [[nodiscard]] std::uint64_t size() const { return what.size() + timer.size(); }
   [[nodiscard]] bool pauses() const { return resumes != log_time{}; }
+  [[nodiscard]] bool repeats() const { return period > interval{0} && !is_spent; }
 
   template <class Archive> void save(Archive& archive) const {
     const bool has_more = !timer.empty() || arrived != log_time{} || pauses() || deferrals > 0;
-    const std::uint32_t marked = attempts | (has_more ? more_follows : 0);
+    const bool is_tick = period > interval{0};
+    const std::uint32_t marked
+        = attempts | (has_more ? more_follows : 0) | (is_tick ? tick_follows : 0);
     archive(what, caller, request, id, marked, is_suspect);
     if (has_more)
       archive(timer, arrived, resumes, deferrals);
+    if (is_tick)
+      archive(period, beat, is_spent);
   }
 
   template <class Archive> void load(Archive& archive) {
     archive(what, caller, request, id, attempts, is_suspect);
     if (attempts & more_follows)
       archive(timer, arrived, resumes, deferrals);
-    attempts &= ~more_follows;
+    if (attempts & tick_follows)
+      archive(period, beat, is_spent);
+    attempts &= ~(more_follows | tick_follows);
   }
 };
 

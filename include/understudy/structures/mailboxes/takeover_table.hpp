@@ -5,7 +5,8 @@
 /// Decides which hosts end before their leases, and records the slots that they may still use.
 ///
 /// Such an end can be a false alarm. So the host's slots are contested until its lease would have
-/// ended. The table is empty in version 1 of `mailboxes`.
+/// ended. After a silence, which proves nothing, they are also doubted: `is_held` is false there.
+/// The table is empty in version 1 of `mailboxes`.
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/containers/cow_set.hpp>
@@ -43,6 +44,14 @@ public:
     template <class Archive> void serialize(Archive& archive) { archive(until, defers_trials); }
   };
 
+  /// A host that a silence has ended, and that may still run.
+  struct doubt {
+    record host = {};
+    log_time until = {};
+    std::vector<std::uint16_t> slots = {}; ///< ascending
+    template <class Archive> void serialize(Archive& archive) { archive(host, until, slots); }
+  };
+
   // -- hosts --------------------------------------------------------------------------------------
 
   [[nodiscard]] const record& of(holder_id host) const {
@@ -52,7 +61,13 @@ public:
   }
 
   [[nodiscard]] record& change(holder_id host) { return records_[host]; }
-  void forget(holder_id host) { records_.erase(host); }
+  void forget(holder_id host) {
+    records_.erase(host);
+    enlisted_.erase(host);
+  }
+
+  void enlist(holder_id host) { enlisted_.insert(host); }
+  [[nodiscard]] bool is_enlisted(holder_id host) const { return enlisted_.contains(host); }
 
   /// Returns true if the log was restored after the last renewal of the host. A token is at least
   /// the index of its `join`.
@@ -77,21 +92,30 @@ public:
           && (is_other_start || precedes_restore(id, slots, at)))
         ended.push_back(id);
     }
+    end_doubts([&](const record& one) {
+      return one.origin.node == c.origin.node && one.origin.start != c.origin.start
+             && one.introduced.value < c.host.value;
+    });
     return ended;
   }
 
   /// Returns the hosts that the command ends.
   std::vector<holder_id> take(const mail::report_end& c, const mail::slot_table& slots,
                               const applied_at& at) {
+    const auto has_ended = [&](const record& one) {
+      return one.may_end_early() && one.origin.node == c.node && one.introduced <= c.through
+             && !was_reported(one.origin.start);
+    };
     std::vector<holder_id> ended;
     for (const auto& host : slots.hosts()) {
       const auto& one = of(host.first);
       if (c.yields_to && one.origin.node == c.yields_to)
         return {};
-      if (one.may_end_early() && one.origin.node == c.node && one.introduced <= c.through
-          && !was_reported(one.origin.start))
+      if (has_ended(one))
         ended.push_back(host.first);
     }
+    for (const auto start : end_doubts(has_ended))
+      reported_.emplace(at.index, start);
     for (const auto id : ended)
       reported_.emplace(at.index, of(id).origin.start);
     while (reported_.size() > reported_max)
@@ -133,6 +157,45 @@ public:
     contests_.erase(slot);
   }
 
+  // -- doubts -------------------------------------------------------------------------------------
+
+  [[nodiscard]] const cow_map<holder_id, doubt>& doubts() const { return doubts_; }
+
+  [[nodiscard]] bool is_doubted(std::size_t slot) const {
+    return std::any_of(doubts_.begin(), doubts_.end(), [slot](const auto& one) {
+      return std::binary_search(one.second.slots.begin(), one.second.slots.end(), slot);
+    });
+  }
+
+  /// Call it before the host is removed from `slots`.
+  void doubt_slots_of(holder_id host, const mail::slot_table& slots) {
+    doubt added{of(host), slots.hosts().at(host).deadline};
+    for (std::uint16_t i = 0; i < mail::slot_count; ++i)
+      if (slots[i].owner == host)
+        added.slots.push_back(i);
+    doubts_.insert_or_assign(host, std::move(added));
+  }
+
+  /// Returns false if the host is not doubted.
+  bool end_doubt(holder_id host) { return doubts_.erase(host) > 0; }
+
+  /// Returns null without a doubt.
+  [[nodiscard]] const auto* earliest_doubt() const {
+    const auto found = std::min_element(doubts_.begin(), doubts_.end(), [](auto& a, auto& b) {
+      return a.second.until < b.second.until;
+    });
+    return found != doubts_.end() ? &*found : nullptr;
+  }
+
+  [[nodiscard]] std::optional<log_time> doubt_due() const {
+    return doubts_.empty() ? std::nullopt : std::optional{earliest_doubt()->second.until};
+  }
+
+  // -- snapshots ----------------------------------------------------------------------------------
+
+  /// Version 5 has added these fields. They follow the other data.
+  template <class Archive> void serialize_doubts(Archive& archive) { archive(enlisted_, doubts_); }
+
   template <class Archive> void save(Archive& archive) const {
     archive(records_, reported_, contests_);
   }
@@ -155,7 +218,20 @@ private:
     return std::ranges::any_of(reported_, [&](const auto& one) { return one.second == start; });
   }
 
+  /// Ends the doubts whose hosts have certainly ended, and returns the starts of their nodes.
+  template <class Condition> std::vector<std::uint64_t> end_doubts(Condition has_ended) {
+    std::vector<std::uint64_t> starts;
+    for (const auto& [id, one] : cow_map<holder_id, doubt>{doubts_})
+      if (has_ended(one.host)) {
+        starts.push_back(one.host.origin.start);
+        doubts_.erase(id);
+      }
+    return starts;
+  }
+
   cow_map<holder_id, record> records_;
+  cow_set<holder_id> enlisted_;
+  cow_map<holder_id, doubt> doubts_;
   cow_set<std::pair<log_index, std::uint64_t>> reported_; ///< the newest starts that a report ended
   cow_map<std::uint16_t, contest> contests_;
   deadline_index<std::uint16_t> deadlines_;

@@ -17,9 +17,9 @@ namespace understudy::structures::detail {
 class work_finder {
 public:
   /// `since` is the version of the query. With 1, the host gets a contested slot only at the end of
-  /// the old lease.
-  [[nodiscard]] static mail::take_full::reply find(const mail_store& in, const mail::take& q,
-                                                   std::uint32_t since, log_time now) {
+  /// the old lease. Below 5, it gets no work in a doubted slot.
+  [[nodiscard]] static mail::take_guarded::reply find(const mail_store& in, const mail::take& q,
+                                                      std::uint32_t since, log_time now) {
     work_finder one{in, q, since, now};
     one.add_placement();
     if (one.host_)
@@ -33,7 +33,10 @@ private:
 
   work_finder(const mail_store& in, const mail::take& q, std::uint32_t since, log_time now)
       : in_{in}, host_{in.slots.host_with(q.host)}, since_{since}, now_{now},
-        found_{.seen = q.seen, .version = in.version, .format = in.format} {}
+        found_{{.seen = q.seen, .version = in.version, .format = in.format}} {
+    found_.state_bytes_max = in.limits.state_bytes_max;
+    found_.has_ended = !host_;
+  }
 
   void add_placement() {
     for (const auto& [id, one] : in_.slots.hosts())
@@ -46,7 +49,11 @@ private:
       found_.contested.push_back(one.first);
       if (since_ < 2)
         found_.slots[one.first] = {};
+      if (in_.takeovers.is_doubted(one.first)) // a doubt ends no later than its contests
+        found_.doubted.push_back(one.first);
     }
+    for (const auto& one : in_.messages.pauses().all())
+      found_.pauses.push_back(one.first);
   }
 
   /// Follows the turns and the presses together, so one position serves both.
@@ -79,11 +86,19 @@ private:
            const mail::stored_message& one) {
     const auto& name = one.what.to;
     const auto& slot = in_.slots.of(name);
-    const auto* contest = in_.takeovers.contest_of(name);
-    const bool is_suspect = one.is_suspect || turn <= slot.suspect_through;
-    const bool waits = contest && (since_ < 2 || (is_suspect && contest->defers_trials));
-    if (slot.owner != host_ || one.pauses() || waits)
+    if (slot.owner != host_ || one.pauses() || in_.messages.pauses().of(name))
       return;
+    const bool is_lone = in_.is_on_trial(name);
+    const bool is_suspect = one.is_suspect || turn <= slot.suspect_through || is_lone;
+    if (const auto* contest = in_.takeovers.contest_of(name);
+        contest
+        && (since_ < 2 || (is_suspect && contest->defers_trials)
+            || (since_ < 5 && in_.takeovers.is_doubted(mail::slot_of(name)))))
+      return;
+    if (is_lone)
+      found_.lone_trials.push_back(turn);
+    if (in_.replaced.contains(name))
+      found_.reloads.push_back(turn);
     size_ += one.what.size();
     const bool has_caller = static_cast<bool>(one.caller);
     mail::work what{{name, slot.token, turn}, one.id, one.what.body.data, has_caller, is_suspect};
@@ -96,7 +111,7 @@ private:
   holder_id host_;
   std::uint32_t since_;
   log_time now_;
-  mail::take_full::reply found_;
+  mail::take_guarded::reply found_;
   std::uint64_t size_ = 0;
 };
 

@@ -436,7 +436,7 @@ private:
   }
 
   void observed(party& p, sibling_message&& what) {
-    if (auto* a = what.as<local_answer>(); a && !is_part_ticket(a->id))
+    if (auto* a = what.as<local_answer>(); a && a->id != ticket{} && !is_part_ticket(a->id))
       base::after_step(calls_.end(a->id, std::move(a->result)));
     else if (auto* e = what.as<node_event>())
       note(p, *e);

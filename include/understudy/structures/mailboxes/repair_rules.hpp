@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Pauses, repairs and searches the names of `mailboxes` for an operator.
+
+#include <understudy/core/refusal.hpp>
+#include <understudy/structures/mailboxes/mail_store.hpp>
+#include <understudy/structures/mailboxes/message_rules.hpp>
+#include <understudy/structures/mailboxes/name_rules.hpp>
+#include <understudy/structures/mailboxes/repair_requests.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+// -- pauses ---------------------------------------------------------------------------------------
+
+inline bool apply_pause(mail_store& in, const mail::pause_names& c, const applied_at& at) {
+  const mail::pause_scope scope{with_kind(c.kind, c.name), c.is_prefix, c.is_for_erasure};
+  refuse_if(check_range("the size of kind and name", scope.name.size(), c.is_prefix ? 0 : 1,
+                        mail::address_bytes_max));
+  if (const auto& all = in.messages.pauses().all();
+      all.size() >= mail::pauses_max && !all.contains(scope))
+    refuse("there are already " + std::to_string(mail::pauses_max)
+           + " pauses: resume some, or pause a prefix");
+  return in.pause(scope, c.reason.substr(0, mail::reason_bytes_max), at);
+}
+
+inline bool apply_resume(mail_store& in, const mail::resume_names& c, const applied_at& at) {
+  const auto name = with_kind(c.kind, c.name);
+  const bool of_erasure = in.resume({name, c.is_prefix, true}, at);
+  return (!c.is_for_erasure && in.resume({name, c.is_prefix, false}, at)) || of_erasure;
+}
+
+[[nodiscard]] inline mail::list_pauses::item item_of(const pause_table::entry& one, log_time now) {
+  return {one.first, one.second.reason, now - std::min(now, one.second.since)};
+}
+
+/// A host claims after each new placement, and begins no handler once it leaves.
+[[nodiscard]] inline mail::list_pauses::reply find_pauses(const mail_store& in, log_time now) {
+  mail::list_pauses::reply found;
+  for (const auto& one : in.messages.pauses().all())
+    found.items.push_back(item_of(one, now));
+  for (const auto& [id, host] : in.slots.hosts()) {
+    const bool is_current = in.takeovers.is_enlisted(id);
+    if (host.leaves || found.items.empty() || (is_current && in.knows_pauses(id)))
+      continue;
+    const auto& label = in.takeovers.of(id).origin.label;
+    found.unaware.push_back((label.empty() ? "host " + std::to_string(host.token.value) : label)
+                            + (is_current ? "" : ", which may have an older release"));
+  }
+  return found;
+}
+
+// -- repairs --------------------------------------------------------------------------------------
+
+inline bool apply_set_aside(mail_store& in, const mail::set_aside& c, const applied_at& at) {
+  auto message = in.messages.take_unfinished(c.id, at);
+  if (!message)
+    return false;
+  const auto reason = c.reason.substr(0, mail::reason_bytes_max);
+  in.set_aside(std::move(*message),
+               "an operator has asked for that" + (reason.empty() ? "" : ": " + reason), at);
+  return true;
+}
+
+/// The open attempt loses its turn. An idle actor ends at its next message, which the host finds
+/// among the `reloads`. A host without that list loses the token of the slot instead.
+inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_state& c,
+                                              const applied_at& at) {
+  const auto name = with_kind(c.kind, c.name);
+  refuse_if(check_range("the size of kind and name", name.size(), 1, mail::address_bytes_max));
+  const auto* before = in.states.find_value(name);
+  if (const auto good = check_state(in, before, c.state); !good)
+    refuse(good.error().detail);
+  const auto old_size = mail_store::size_of(name, before);
+  if (mail_store::size_of(name, &c.state) > old_size + in.free_bytes(false))
+    refuse("the state would raise the data above twice bytes_max");
+  mail::set_state::reply reply{.digest = mail::digest_of_state(before)};
+  if (before)
+    reply.state = *before;
+  reply.is_set = c.if_digest.value_or(reply.digest) == reply.digest;
+  if (!reply.is_set)
+    return reply;
+  in.store_state(name, &c.state, at);
+  in.replaced.add(name, at);
+  const auto& slot = in.slots.of(name);
+  if (const auto box = in.messages.mailbox_of(name); box.size > 0) {
+    if (box.turn <= slot.suspect_through)
+      in.messages.mark_suspect(box.turn);
+    in.messages.renew_turn(box.turn, at);
+  }
+  if (slot.owner && !in.takeovers.is_enlisted(slot.owner))
+    in.slots.replace_token(name, at);
+  return reply;
+}
+
+// -- searches -------------------------------------------------------------------------------------
+
+[[nodiscard]] inline mail::inspect_name::reply
+inspection_of(const mail_store& in, const mail::address& name, log_time now) {
+  mail::inspect_name::reply found{description_of(in, name, now),
+                                  mail::digest_of_state(in.states.find_value(name))};
+  for (const auto& one : found.timers)
+    found.timer_details.push_back(
+        {in.messages.period_of({name, one.key}), in.messages.aside().contains(one.id)});
+  if (const auto* pause = in.messages.pauses().of(name))
+    found.pause = item_of(*pause, now);
+  found.is_on_trial = in.is_on_trial(name);
+  return found;
+}
+
+[[nodiscard]] inline mail::list_states::reply find_states(const mail_store& in,
+                                                          const mail::list_states& q) {
+  mail::list_states::reply page;
+  mail::batch_space space;
+  const auto prefix = with_kind(q.kind, q.prefix);
+  for (auto i = in.states.lower_bound(std::max(prefix, q.after + '\0'));
+       i != in.states.end() && i->first.starts_with(prefix); ++i) {
+    page.has_more = space.is_full() || page.items.size() >= q.count;
+    if (page.has_more)
+      break;
+    page.items.push_back({i->first, i->second, mail::digest_of_state(&i->second)});
+    space.add(mail_store::size_of(i->first, &i->second));
+  }
+  return page;
+}
+
+/// Keeps the largest of the names that it is offered.
+class largest_names {
+public:
+  using item = mail::list_largest::item;
+
+  explicit largest_names(std::uint64_t count)
+      : count_{std::min<std::uint64_t>(count, mail::batch_max)} {}
+
+  /// `sizes` has no name yet.
+  void offer(std::string_view name, item sizes) {
+    if (kept_.size() == count_ && (count_ == 0 || sizes.total() < kept_.front().total()))
+      return;
+    sizes.name = name;
+    kept_.push_back(std::move(sizes));
+    std::ranges::push_heap(kept_, precedes);
+    if (kept_.size() > count_) {
+      std::ranges::pop_heap(kept_, precedes);
+      kept_.pop_back();
+    }
+  }
+
+  [[nodiscard]] std::vector<item> take() && {
+    std::ranges::sort_heap(kept_, precedes);
+    return std::move(kept_);
+  }
+
+private:
+  [[nodiscard]] static bool precedes(const item& a, const item& b) {
+    return a.total() != b.total() ? a.total() > b.total() : a.name < b.name;
+  }
+
+  std::uint64_t count_;
+  std::vector<item> kept_; ///< a heap with the smallest in front
+};
+
+[[nodiscard]] inline mail::list_largest::reply find_largest(const mail_store& in,
+                                                            const mail::list_largest& q) {
+  const auto prefix = with_kind(q.kind, q.prefix);
+  std::unordered_map<std::string_view, largest_names::item> with_mail;
+  in.messages.visit_unfinished([&](const mail::stored_message& one) {
+    if (one.what.to.starts_with(prefix))
+      with_mail[one.what.to].waiting_bytes += one.size();
+  });
+  for (const auto& [id, one] : in.messages.aside())
+    if (one.message.what.to.starts_with(prefix))
+      with_mail[one.message.what.to].aside_bytes += one.message.size() + one.reason.size();
+  largest_names largest{q.count};
+  for (auto i = in.states.lower_bound(prefix); i != in.states.end() && i->first.starts_with(prefix);
+       ++i) {
+    const auto size = mail_store::size_of(i->first, &i->second);
+    if (const auto known = with_mail.find(i->first); known != with_mail.end())
+      known->second.state_bytes = size;
+    else
+      largest.offer(i->first, {.state_bytes = size});
+  }
+  for (const auto& [name, sizes] : with_mail)
+    largest.offer(name, sizes);
+  return {std::move(largest).take()};
+}
+
+} // namespace understudy::structures::detail
