@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/developing/other-services.md and docs/developing/hosts.md.
+// The code of docs/developing/named-actors.md for other services and leases.
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The state machine of docs/developing/large-data.md.
+// The state machine of docs/developing/state-machines.md.
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/machine.hpp>

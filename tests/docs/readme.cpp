@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The service of the README.
+// A service with one ready-made structure. tests/docs/readme starts and stops it.
 
 #include <understudy/service.hpp>
 #include <understudy/structures/counters.hpp>

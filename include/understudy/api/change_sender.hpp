@@ -24,7 +24,7 @@ namespace understudy {
 template <state_machine M> struct change_batch {
   std::vector<change<M>> changes = {}; ///< in log order; empty only in the last message
   log_index next = {};                 ///< the index at which a new subscription continues
-  failure ended = {};                  ///< set in the last message: see docs/developing/watching.md
+  failure ended = {};                  ///< the reason, in the last message
 };
 
 namespace detail {

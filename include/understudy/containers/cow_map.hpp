@@ -5,8 +5,8 @@
 /// Provides an ordered map whose copy takes no time in proportion to its size.
 ///
 /// Copies share their memory until one of them changes it (copy on write). So a state machine whose
-/// data is in such maps can return `*this` from `freeze()`. docs/developing/large-data.md is the
-/// manual.
+/// data is in such maps can return `*this` from `freeze()`. docs/developing/state-machines.md is
+/// the manual.
 
 #include <understudy/containers/cow_container.hpp>
 #include <understudy/wire/archive.hpp>

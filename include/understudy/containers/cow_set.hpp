@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Provides an ordered set whose copy takes constant time. docs/developing/large-data.md is the
+/// Provides an ordered set whose copy takes constant time. docs/developing/state-machines.md is the
 /// manual.
 
 #include <understudy/containers/cow_container.hpp>

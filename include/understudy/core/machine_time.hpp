@@ -15,7 +15,7 @@
 /// \endcode
 ///
 /// These functions must be deterministic, like `apply`, and cannot refuse. `R` is `void`, or a
-/// value for watchers. docs/developing/time.md has the guarantees.
+/// value for watchers. docs/developing/state-machines.md has the guarantees.
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>

@@ -64,7 +64,7 @@ public:
     }
   }
 
-  /// Returns the routes as the table in docs/node/http.md.
+  /// Returns the routes as the table in docs/node/overview.md.
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(routes); }
 
 private:

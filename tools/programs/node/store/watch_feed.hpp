@@ -8,6 +8,16 @@
 /// has caught up. The shared reader takes its whole backlog at once, because writers can add more
 /// than one batch in the time of a read. So only the changes of its own keys can make a watcher
 /// fall behind.
+///
+/// Three buffers absorb delays:
+/// - The history's reserve holds the changes that the shared reader has not read yet. Beyond
+///   `watch_backlog_bytes`, the history drops its oldest changes.
+/// - The channels hold the events for slow watchers. Beyond `bytes_max`, the fullest channel drops
+///   its oldest events, and its slow watchers read the history themselves.
+/// - The shelf holds the events that are partly sent. A stream whose text was dropped reads it from
+///   the history again. If it is gone there too, the stream breaks off.
+///
+/// A node reads missing history from the leader, but never from another follower.
 
 #include <understudy/core/errors.hpp>
 
