@@ -161,7 +161,7 @@ public:
 
   /// Returns a reader of this node's data, for reads without a message. Keep it, and give copies to
   /// actors and threads. The first reader waits for the state machine to finish its current work.
-  /// Fails with `timed_out` after `limit`, and with `stopped`.
+  /// `M` must be `viewable`. Fails with `timed_out` after `limit`, and with `stopped`.
   [[nodiscard]] expected<data_reader<M>> reader(any_interval limit = std::chrono::seconds{30}) const
     requires viewable<M>
   {

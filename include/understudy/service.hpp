@@ -207,7 +207,7 @@ template <class M, class... Kinds, class... Shared>
 
 /// `run_service` for a service that consists of named actors: see `service::host`. Its state
 /// machine is `mailboxes`, or a combined machine that precedes the kinds. Its ports use
-/// `json_form::readable`.
+/// `json_form::readable`. The handlers receive the `shared` objects.
 template <class... Kinds, class... Shared>
 [[nodiscard]] int run_actors(int argc, char** argv, actors_options options = {}, Shared... shared) {
   using types = detail::actors_service<Kinds...>;

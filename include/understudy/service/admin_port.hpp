@@ -48,6 +48,7 @@ public:
   /// Makes a node report its events and its loading to this port, and sets the URLs of its page.
   void prepare(node_options& of) const;
 
+  /// Begins to serve a node.
   template <state_machine M> void serve(const node<M>& of) {
     serve_body(of.body().shared_from_this(), detail::outline_of<M>());
   }
@@ -75,6 +76,7 @@ public:
   /// Makes `/readyz` fail. With `for_good`, the second port also closes each connection after its
   /// next response.
   void begin_to_drain(bool for_good = true);
+  /// Closes the second port, which serves the probes and HTTP callers.
   void close_probes();
 
   /// Replies to the operators that have asked the node to leave.

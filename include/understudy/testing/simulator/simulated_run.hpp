@@ -79,6 +79,7 @@ public:
   void shut_down(member_id node, any_interval limit = {});
   /// Stops a node as a service does at a signal: see `node::step_aside`.
   void step_aside(member_id node, any_interval limit = {});
+  /// Sends an admin request through the node `at`.
   void give_order(member_id at, order what);
   /// Makes a node write a snapshot of its applied state.
   void snapshot_now(member_id node);
