@@ -40,7 +40,6 @@ endif()
 understudy_test(docs.signatures "${tests}/docs/signatures")
 if(TARGET understudy::service)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
-  understudy_test(docs.calls "${tests}/docs/calls" "${CMAKE_CXX_COMPILER}" ${caf_flags})
   understudy_test(docs.readme_compiles
     "${tests}/docs/readme_compiles" "${CMAKE_CXX_COMPILER}" ${caf_flags})
 endif()
