@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// A live web page of the cluster, for any HTTP server. docs/operating/page.md shows how to serve
-/// it.
+/// A live web page of the cluster, for any HTTP server. docs/reference/services.md shows how to
+/// serve it.
 
 #include <understudy/core/tools/enum_text.hpp>
 #include <understudy/status/status.hpp>

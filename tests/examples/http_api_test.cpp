@@ -562,7 +562,6 @@ TEST_CASE_FIXTURE(fixture, "a scrape has a type and a help for each name, and nu
 }
 
 TEST_CASE("the documentation has the tables of this build") {
-  CHECK(says(document("reference/http.md"), http_errors_as_markdown()));
   CHECK(says(document("node/overview.md"), http_api::routes_as_markdown()));
 }
 

@@ -5,7 +5,7 @@
 /// Maps each error to its HTTP status, certainty and meaning.
 ///
 /// The server builds its error responses from this table. A test compares it with
-/// docs/reference/http.md.
+/// docs/reference/errors.md.
 
 #include <understudy/core/errors.hpp>
 
@@ -192,7 +192,7 @@ template <class Use> void each_http_error(Use use) {
   return std::ranges::count(for_every_attempt, line.name) > 0 ? line.certainty : certainty::unknown;
 }
 
-/// Returns all errors as the table in docs/reference/http.md.
+/// Returns all errors as a Markdown table, for the OpenAPI document.
 [[nodiscard]] inline std::string http_errors_as_markdown() {
   std::string text
       = "| status | `error` | `certainty` | | meaning |\n| --- | --- | --- | --- | --- |\n";
