@@ -17,7 +17,7 @@
 #include <understudy/membership/administration/layout_watch.hpp>
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/administration/settings_watch.hpp>
-#include <understudy/membership/administration/silence_watch.hpp>
+#include <understudy/membership/administration/silence_reporter.hpp>
 #include <understudy/membership/administration/version_watch.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/alone.hpp>
@@ -668,7 +668,7 @@ private:
   leader_zone_keeper leader_zone_ = {};
   divergence_watch divergences_{options_->compares_digests};
   detail::end_watch ends_ = {};
-  detail::silence_watch silent_ = {};
+  detail::silence_reporter silent_ = {};
   detail::voter_links links_ = {};
   detail::silences silences_ = {};
   detail::shutdowns shutdowns_ = {};

@@ -22,7 +22,7 @@
 
 namespace understudy::detail {
 
-class silence_watch {
+class silence_reporter {
 public:
   void probed(member_id who, instant now) {
     if (const auto found = members_.find(who); found != members_.end())
