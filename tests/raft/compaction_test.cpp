@@ -216,9 +216,16 @@ TEST_CASE("a drafted snapshot counts only once the log on the disk has its last 
     b.staged();
     CHECK(b.state.covered() == log_index{100});
   }
+  SUBCASE("even if the log has to wait a moment for space") {
+    b.state.durable.confirmed({.ballots = b.state.durable.covering()}, {}, out);
+    b.rule.consider(b.state, b.now + 999ms, out);
+    b.store_all();
+    b.staged();
+    CHECK(b.state.covered() == log_index{100});
+  }
   SUBCASE("and gives its space to a log that waits for a full disk") {
     b.state.durable.confirmed({.ballots = b.state.durable.covering()}, {}, out);
-    b.rule.consider(b.state, b.now, out);
+    b.rule.consider(b.state, b.now + 1s, out);
     CHECK(out.notices.back().is<discard_later>());
     b.store_all();
     b.staged();
@@ -494,6 +501,34 @@ TEST_CASE("a snapshot that waits after a changed rule begins while it still fits
     CHECK_FALSE(asks_with(reserve));
     b.grow_to(160);
     CHECK(asks_with(reserve));
+  }
+}
+
+TEST_CASE("on a small disk a snapshot begins before it is due") {
+  bench b{{.volatile_log = false}};
+  outbox out;
+  const auto report = [&](store_written what) {
+    b.state.durable.flush({}, out);
+    b.state.durable.confirmed(what, {}, out);
+  };
+  report({.write = b.state.durable.covering(), .free_bytes = 1 << 20});
+  REQUIRE_FALSE(b.asks());
+  SUBCASE("if the state may outgrow the free space") {
+    report({.write = b.state.durable.covering(), .free_bytes = 1'000});
+    CHECK(b.asks());
+  }
+  SUBCASE("if the log waits, and again if that snapshot has freed too little") {
+    b.grow_to(110);
+    report({.write = b.state.durable.covering(), .free_bytes = 1 << 20});
+    b.state.append(entry_of(111, 1));
+    report({.ballots = b.state.durable.covering(), .free_bytes = 1 << 20});
+    REQUIRE(b.asks());
+    b.state.applied = {105};
+    b.taken(UINT64_MAX, std::make_shared<support::text_file_image>("state", 2));
+    REQUIRE(b.state.covered() == log_index{105});
+    CHECK_FALSE(b.asks());
+    b.state.applied = {110};
+    CHECK(b.asks());
   }
 }
 

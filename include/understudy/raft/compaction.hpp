@@ -9,6 +9,9 @@
 ///
 /// The replica puts a snapshot off while it could make a changed reply final. The snapshot then
 /// waits until an operator requests it, the log is full, or the space on the disk runs low.
+///
+/// On a small disk the snapshot comes early, because the log leaves the space for it and then waits
+/// (storage/snapshot_space.hpp).
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
@@ -54,8 +57,8 @@ public:
     }
     if (made_ && is_overtaken(state))
       end(state, out);
-    else if (is_staged_ && state.durable.is_full()) // the log needs the space of the draft
-      give_up(errc::storage_full, state, now, out);
+    else if (is_staged_ && state.durable.is_full() && now >= kept_until_)
+      give_up(errc::storage_full, state, now, out); // the log needs the space of the draft
     if (retention_.cut(state))
       out.wake(now);
     ask(state, now, out);
@@ -77,6 +80,7 @@ public:
     made_ = std::make_shared<const snapshot>(snapshot{taken.at, taken.stamp, asked_->members,
                                                       std::move(taken.image), taken.digest,
                                                       std::move(taken.file)});
+    kept_until_ = now + draft_time;
     stage(state, out);
   }
 
@@ -142,9 +146,9 @@ private:
     if (asked_)
       return;
     const auto turn = std::exchange(state.turn, turn_step::none);
-    const bool is_due = orders_.wait() || has_grown(state) || !state.why_no_snapshot.empty();
-    // Wait until the last snapshot has its final name, or the next would replace it on the disk.
-    if (!(is_due || state.borrowed) || !state.durable.has_snapshot())
+    const bool is_due = orders_.wait() || has_grown(state) || !state.why_no_snapshot.empty()
+                        || runs_out_of_space(state);
+    if (!(is_due || state.borrowed) || awaits_last(state))
       return;
     if (state.borrowed)
       return take_borrowed(state, out);
@@ -172,6 +176,22 @@ private:
     out.tell(take_snapshot{asked_->members, can_wait(state)});
     orders_.asked();
     state.is_cold = state.is_cold || state.turn == turn_step::writing;
+  }
+
+  /// Returns true if the log waits for space, or if the next snapshot may soon not fit, because
+  /// each new entry can enlarge the state.
+  [[nodiscard]] bool runs_out_of_space(const core_state& state) const {
+    const auto free = state.durable.free_bytes();
+    const std::uint64_t last = state.image ? state.image->size() : 0;
+    return state.durable.is_full() ? free > 0 : free > last && free - last < grown(state);
+  }
+
+  /// Returns true until the last snapshot has its final name, because the next would replace it on
+  /// the disk. A draft gets that name even while the log waits, and may have freed too little.
+  [[nodiscard]] static bool awaits_last(const core_state& state) {
+    return !state.durable.has_snapshot()
+           && !(state.durable.is_full() && state.image && state.image->file
+                && state.durable.acknowledged() >= state.covered());
   }
 
   /// A wait for an entry that the log has already ends with the replay, so it needs no space.
@@ -289,6 +309,9 @@ private:
 
   /// The log takes its space a whole segment at a time (storage/segmented_log.hpp).
   static constexpr std::uint64_t two_segments = std::uint64_t{128} << 20;
+  /// Time for which a complete draft waits for its entries on a full disk. The log writer may now
+  /// take the rest of the space, and tries several times meanwhile.
+  static constexpr interval draft_time = std::chrono::seconds{1};
   static constexpr interval pause_min = std::chrono::seconds{1};
   static constexpr interval pause_max = std::chrono::seconds{8};
   static constexpr interval turn_pause_max
@@ -318,6 +341,7 @@ private:
   std::uint64_t installs_ = 0;
   interval pause_{0}; ///< backoff after consecutive snapshots that have failed
   instant retry_at_ = {};
+  instant kept_until_ = {};  ///< end of the `draft_time` of `made_`
   log_index waits_for_ = {}; ///< see `not_written`
 };
 

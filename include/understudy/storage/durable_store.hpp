@@ -16,6 +16,7 @@
 #include <understudy/storage/retired_files.hpp>
 #include <understudy/storage/segmented_log.hpp>
 #include <understudy/storage/snapshot_file.hpp>
+#include <understudy/storage/snapshot_space.hpp>
 #include <understudy/storage/snapshot_staging.hpp>
 #include <understudy/storage/store_recovery.hpp>
 
@@ -93,6 +94,9 @@ public:
       if (auto done = take({.base = what.base}, unused);
           !done && done.error().code != errc::storage_full)
         return give_up(done);
+      if (base_ == what.base->at)
+        for (auto& earlier : waiting_)
+          earlier.what.base.reset(); // its open file would keep its space
     }
     std::size_t steps = 0;
     if (waiting_.empty()) {
@@ -160,10 +164,12 @@ public:
     return [staging = staging_](const snapshot& s) { return staging->stage(s); };
   }
 
-  /// Returns a function that begins snapshots in files; empty unless the layout streams.
+  /// Returns a function that begins snapshots in files; empty unless the layout streams. From then
+  /// on, the log waits as on a full disk before it takes the space of the next snapshot.
   [[nodiscard]] draft_maker drafts() const {
     if (!streams_)
       return {};
+    space_->keep();
     return [staging = staging_](const snapshot_head& head) { return staging->begin(head); };
   }
 
@@ -205,8 +211,13 @@ private:
       : in_{std::move(in)}, ballots_{std::move(parts.ballots)}, log_{std::move(parts.log)},
         base_{parts.recovered.base ? std::optional{parts.recovered.base->at} : std::nullopt},
         recovered_{std::move(parts.recovered)},
-        staging_{std::make_shared<storage::snapshot_staging>(in_, owner(), layout.piece_bytes())},
-        streams_{layout.streams} {}
+        space_{std::make_shared<storage::snapshot_space>(layout.segment_bytes,
+                                                         base_ ? recovered_.base->size() : 0)},
+        staging_{std::make_shared<storage::snapshot_staging>(in_, owner(), layout.piece_bytes(),
+                                                             space_)},
+        streams_{layout.streams} {
+    log_.leave(space_);
+  }
 
   static expected<durable_store> open_anyhow(std::unique_ptr<storage::directory> in,
                                              const storage::file_owner& newcomer,
@@ -313,11 +324,12 @@ private:
       left_out_ = base.at.index;
       return {};
     }
-    if (done)
-      left_out_ = {};
-    if (done)
-      if (const auto before = std::exchange(stored_ahead_, base.at); before && *before != base.at)
-        return in_->remove(storage::snapshot_name(*before)); // a newer snapshot has replaced it
+    if (!done)
+      return done;
+    left_out_ = {};
+    space_->expect(base.size());
+    if (const auto before = std::exchange(stored_ahead_, base.at); before && *before != base.at)
+      return in_->remove(storage::snapshot_name(*before)); // a newer snapshot has replaced it
     return done;
   }
 
@@ -348,6 +360,7 @@ private:
   log_index left_out_;
   std::optional<log_position> stored_ahead_; ///< a stored snapshot that is not the base yet
   recovered_state recovered_;
+  std::shared_ptr<storage::snapshot_space> space_;
   std::shared_ptr<storage::snapshot_staging> staging_;
   bool streams_;
   std::deque<held_up> waiting_;

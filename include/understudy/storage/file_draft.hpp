@@ -11,10 +11,12 @@
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/piece_file.hpp>
 #include <understudy/storage/snapshot_records.hpp>
+#include <understudy/storage/snapshot_space.hpp>
 
 #include <atomic>
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -25,8 +27,8 @@ namespace understudy::storage {
 /// locked. If the store has closed, the next start removes the file.
 class draft_name {
 public:
-  draft_name(std::weak_ptr<directory> in, std::string name)
-      : in_{std::move(in)}, name_{std::move(name)} {}
+  draft_name(std::weak_ptr<directory> in, std::string name, std::shared_ptr<snapshot_space> space)
+      : in_{std::move(in)}, name_{std::move(name)}, space_{std::move(space)} {}
   draft_name(const draft_name&) = delete;
   draft_name& operator=(const draft_name&) = delete;
   ~draft_name() {
@@ -50,12 +52,17 @@ public:
     if (auto done = in.rename(name_, to); !done)
       return tl::unexpected<failure>{done.error()};
     exists_ = false;
+    space_.reset();
     return in.sync().map([] { return true; });
   }
+
+  /// Returns the claim of the file, which ends with `rename`.
+  [[nodiscard]] snapshot_space::claim& space() { return *space_; }
 
 private:
   std::weak_ptr<directory> in_;
   std::string name_;
+  std::optional<snapshot_space::claim> space_;
   std::atomic<bool> exists_ = false;
 };
 
@@ -90,7 +97,7 @@ public:
 
   expected<void> append(std::span<const std::byte> data) override {
     if (state_)
-      note(records_.append(data, [this] { return open(); }));
+      note(records_.append(data, [this] { return open(); }), data.size());
     return state_;
   }
 
@@ -103,6 +110,7 @@ public:
       }));
     if (!state_)
       return tl::unexpected<failure>{state_.error()};
+    name_->space().end(true);
     return snapshot{.at = head_.at,
                     .stamp = head_.stamp,
                     .members = head_.members,
@@ -121,10 +129,12 @@ private:
     });
   }
 
-  void note(expected<void> done) {
+  void note(expected<void> done, std::size_t appended_bytes = 0) {
     state_ = std::move(done);
+    name_->space().grow(appended_bytes);
     if (state_)
       return;
+    name_->space().end(false);
     name_.reset();
     content_.reset();
   }

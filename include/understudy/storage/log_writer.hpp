@@ -62,7 +62,10 @@ public:
       out.wake(try_at_);
       return keep_ballots(out);
     }
-    if (auto done = store_.sync(); !done) {
+    const auto done = store_.sync();
+    if constexpr (detail::space_reporter<Store>)
+      measure_space(now);
+    if (!done) {
       if (done.error().code != errc::storage_full)
         return give_up(done.error(), out);
       try_at_ = now + retry_after;
@@ -73,8 +76,6 @@ public:
     unsynced_ = false;
     written_ = ballots_ = newest_;
     say_full(false, {}, out);
-    if constexpr (detail::space_reporter<Store>)
-      measure_space(now);
     confirm(out);
   }
 

@@ -14,12 +14,14 @@
 #include <understudy/storage/segment.hpp>
 #include <understudy/storage/segment_replay.hpp>
 #include <understudy/storage/snapshot_records.hpp>
+#include <understudy/storage/snapshot_space.hpp>
 #include <understudy/storage/synced_mark.hpp>
 #include <understudy/storage/term_runs.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -156,6 +158,9 @@ public:
                                                               : "";
   }
 
+  /// Makes later segments leave the space that the next snapshot needs.
+  void leave(std::shared_ptr<const snapshot_space> space) { space_ = std::move(space); }
+
   /// Sets the cluster for the headers of new segments.
   void enter(cluster_id cluster) { owner_.cluster = cluster; }
 
@@ -252,6 +257,21 @@ private:
     return before.content->truncate(end.offset);
   }
 
+  /// Returns the size of the next segment, which needs `least` bytes. Near the end of its space the
+  /// log takes half of the rest, so that a snapshot finds older segments to remove.
+  [[nodiscard]] expected<std::uint64_t> next_size(std::uint64_t least, bool can_wait) const {
+    const auto whole = std::max(layout_.segment_bytes, least);
+    const auto free = in_->free_bytes();
+    const auto left = space_ ? space_->left_for_log(free) : std::nullopt;
+    if (left && *left / 2 >= std::max(layout_.segment_bytes / 16, least))
+      return std::min(whole, *left / 2);
+    if (left && can_wait && segments_.size() > 1) // no snapshot removes the last segment
+      return fail(errc::storage_full,
+                  in_->path() + ": the log waits for a snapshot, which needs the remaining space");
+    const auto for_restart = layout_.segment_bytes / 64;
+    return free < whole && free >= least + for_restart ? free - for_restart : whole;
+  }
+
   /// Creates a segment that begins at `at`. Without `previous`, it starts a new log.
   expected<void> begin(log_position at, const std::optional<chain_end>& previous,
                        std::uint64_t size) {
@@ -267,7 +287,10 @@ private:
     if (previous)
       first.add_all(batch_, file_header::size_bytes);
     const auto least = first.end().offset + size;
-    auto bytes = std::max(layout_.segment_bytes, least);
+    const auto allowed = next_size(least, size > 0);
+    if (!allowed)
+      return tl::unexpected<failure>{allowed.error()};
+    auto bytes = *allowed;
     auto made = create_segment(*in_, next, bytes, first.view());
     // A node that restarts or receives a snapshot on a full disk needs no space to grow yet.
     if (!made && made.error().code == errc::storage_full && size == 0)
@@ -303,6 +326,7 @@ private:
   directory* in_;
   file_owner owner_;
   log_layout layout_;
+  std::shared_ptr<const snapshot_space> space_;
   synced_mark mark_;
   random_source random_;
   run_index runs_;

@@ -11,6 +11,7 @@
 #include <understudy/storage/file_draft.hpp>
 #include <understudy/storage/file_header.hpp>
 #include <understudy/storage/file_names.hpp>
+#include <understudy/storage/snapshot_space.hpp>
 
 #include <atomic>
 #include <cstddef>
@@ -26,8 +27,9 @@ namespace understudy::storage {
 /// Each draft has a name of its own, so the threads can share the directory.
 class snapshot_staging {
 public:
-  snapshot_staging(std::weak_ptr<directory> in, const file_owner& owner, std::size_t piece_bytes)
-      : in_{std::move(in)}, owner_{owner}, piece_bytes_{piece_bytes} {}
+  snapshot_staging(std::weak_ptr<directory> in, const file_owner& owner, std::size_t piece_bytes,
+                   std::shared_ptr<snapshot_space> space)
+      : in_{std::move(in)}, owner_{owner}, piece_bytes_{piece_bytes}, space_{std::move(space)} {}
 
   [[nodiscard]] std::unique_ptr<snapshot_draft> begin(const snapshot_head& head) {
     auto owner = owner_;
@@ -35,8 +37,8 @@ public:
       owner.cluster = head.members.content->cluster;
     // Older releases also take this for an unfinished snapshot. No snapshot has index 0.
     const auto name = snapshot_name({{}, {++drafts_}}) + std::string{unfinished_suffix};
-    return std::make_unique<file_draft>(std::make_unique<draft_name>(in_, name), head, owner,
-                                        piece_bytes_);
+    return std::make_unique<file_draft>(std::make_unique<draft_name>(in_, name, space_), head,
+                                        owner, piece_bytes_);
   }
 
   /// Writes a snapshot of the store's own log in advance. Replaces one that was not adopted.
@@ -72,6 +74,7 @@ private:
   std::weak_ptr<directory> in_;
   file_owner owner_;
   std::size_t piece_bytes_;
+  std::shared_ptr<snapshot_space> space_;
   std::atomic<std::uint64_t> drafts_ = 0;
   std::mutex mutex_;
   snapshot staged_; ///< the result of `stage`; without a file if there is none
