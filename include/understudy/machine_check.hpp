@@ -193,7 +193,7 @@ template <class M> constexpr bool explain_machine() {
     static_assert(wire::codable<M>,
                   "the state machine has no serialize, or a member that cannot be serialized");
     static_assert(counts_versions<M>, "`commands` must be listed in the order of their versions, "
-                                      "and none may be newer than `machine_version`");
+                                      "and none may be newer than the state machine");
     static_assert(names_service<M>, "`service_name` must have at most 255 bytes");
     static_assert(state_machine<M>);
   }

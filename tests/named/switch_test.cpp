@@ -155,6 +155,14 @@ TEST_CASE_FIXTURE(updated, "a host that starts after the switch keeps an added f
   host.stop().wait();
 }
 
+TEST_CASE_FIXTURE(updated, "the refusal of a new message names the version of the service") {
+  const auto client = spawn_client<shop<2>>(system, {*own}).value();
+  for (const auto& at : {own->member<actors>(), client.member<actors>()})
+    CHECK(at.submit(mail::letter{"seat/a", {bytes{"new"}, 2}}).get().error().detail
+          == "a message needs version 2 of the service: update all nodes and hosts, and run "
+             "nodectl finish-update");
+}
+
 TEST_CASE_FIXTURE(updated, "the switch is refused while two nodes have other drafts of a kind") {
   const auto other = spawn_node<shop<2>>(system, {.name = "b", .seeds = {*own}}).value();
   const auto a = spawn_host(system, own->member<actors>(), {with_types<second>()}).value();

@@ -116,7 +116,8 @@ TEST_CASE_FIXTURE(released, "a release file is written once, and grows only by n
 
 TEST_CASE_FIXTURE(released, "a marked field needs a new version, and keeps its initial value") {
   edited = edit::marked;
-  CHECK(reports(check_compatibility<first>(directory), "added_in<2>, but machine_version is 1"));
+  CHECK(reports(check_compatibility<first>(directory),
+                "added_in<2>, but the state machine has version 1"));
   CHECK(check_compatibility<second>(directory, sample, reserve{{{1, 2, true}}}).value().wrote);
   CHECK(check_compatibility<second>(directory).value().versions == std::vector{1U, 2U});
   edited = edit::other_initial;
@@ -259,6 +260,14 @@ TEST_CASE("an added field in a key gives a warning, until a later version is rec
   CHECK(warnings[0].starts_with("`month::number` is an added field in the key"));
   CHECK(check_compatibility<report<3, month>>(disk.path("a")).value().warnings.empty());
   CHECK(check_compatibility<report<2, int>, budget>(disk.path("b")).value().warnings == warnings);
+}
+
+TEST_CASE("the check of a service with one version names only service_version") {
+  const test_support::scratch disk;
+  REQUIRE(check_compatibility<report<3, int>>(disk.path("a")));
+  const auto older = check_compatibility<report<2, int>>(disk.path("a"));
+  CHECK(reports(older, "version-3.txt: service_version is only 2"));
+  CHECK_FALSE(reports(older, "machine_version"));
 }
 
 } // namespace compatibility_test

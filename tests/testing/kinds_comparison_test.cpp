@@ -203,7 +203,7 @@ TEST_CASE_FIXTURE(released, "kinds and their state machine raise their versions 
   CHECK(read_text_file(directory + "/version-2.txt").value().find("kinds") == std::string::npos);
   edited = edit::none;
   CHECK_FALSE(check_compatibility<bank<2>, second, branch>(directory));
-  CHECK(check<first>() == doctest::Contains("the machine_version of the kinds is only 1"));
+  CHECK(check<first>() == doctest::Contains("this build has only version 1"));
 }
 
 TEST_CASE_FIXTURE(released, "forgotten fields are named, except in a released form of the call") {

@@ -162,7 +162,7 @@ TEST_CASE("encode and decode without a version refuse added fields") {
 
 TEST_CASE("a field beyond the version of its state machine is an error") {
   CHECK_THROWS_WITH(static_cast<void>(wire::encode_request(0, part<3>{}, 2)),
-                    "a field is added_in<3>, but machine_version is 2: raise it");
+                    "a field is added_in<3>, but the state machine has version 2: raise it");
 }
 
 TEST_CASE("a reader that skips a field warns once") {

@@ -288,6 +288,8 @@ private:
     auto slot = callers_.remove(answer->id);
     if (!answer->result && slot.changes_data())
       detail::mark_if_passing(answer->result.error());
+    if (!answer->result)
+      this->shared().reword(answer->result.error());
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
       this->shared().replies->post(answering(std::move(slot), std::move(answer->result)));
     else if (slot.has_future())

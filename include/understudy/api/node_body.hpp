@@ -79,6 +79,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
   [[nodiscard]] cluster_id called_cluster() const; ///< empty, except for a client
   /// Returns the version in use, or 0 if it is unknown. It is never behind a reply of the replica.
   [[nodiscard]] std::uint32_t service_version() const;
+  /// Rewords an error inside a reply. The errors of `call` are reworded already.
+  void reword(failure& why) const;
   [[nodiscard]] expected<node_status>
   wait_until(const std::function<bool(const node_status&)>& condition, interval limit) const;
 

@@ -175,6 +175,10 @@ UNDERSTUDY_SEAM std::uint32_t node_body::service_version() const {
   return shared->board.service_version();
 }
 
+UNDERSTUDY_SEAM void node_body::reword(failure& why) const {
+  shared->reword(why);
+}
+
 UNDERSTUDY_SEAM cluster_id node_body::called_cluster() const {
   return shared->board.called_cluster();
 }

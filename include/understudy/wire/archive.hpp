@@ -52,8 +52,8 @@ namespace detail {
 /// A field has a version that its state machine lacks.
 struct unknown_mark : malformed {
   unknown_mark(std::uint32_t mark, std::uint32_t known)
-      : malformed{"a field is added_in<" + std::to_string(mark) + ">, but machine_version is "
-                  + std::to_string(known) + ": raise it"},
+      : malformed{"a field is added_in<" + std::to_string(mark)
+                  + ">, but the state machine has version " + std::to_string(known) + ": raise it"},
         version{mark} {}
 
   std::uint32_t version;

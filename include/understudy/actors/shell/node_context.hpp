@@ -5,7 +5,9 @@
 #include <understudy/actors/shell/directory.hpp>
 #include <understudy/actors/shell/exit_latch.hpp>
 #include <understudy/api/side_thread.hpp>
+#include <understudy/core/caller_texts.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/replica/view_shelf.hpp>
 #include <understudy/status/status_board.hpp>
@@ -18,7 +20,6 @@
 namespace understudy {
 
 class incarnations;
-struct machine_kind;
 namespace detail {
 class state_checks;
 } // namespace detail
@@ -34,6 +35,17 @@ struct node_context {
                std::shared_ptr<status_board> of_node, std::weak_ptr<incarnations> all = {})
       : self{id}, address{std::move(own_address)}, peers{id, std::move(links)}, board{*of_node},
         lives{std::move(all)}, owned_board_{std::move(of_node)} {}
+
+  /// Rewords an error for a caller in this process. A service without a combined machine declares
+  /// its version to its host.
+  void reword(failure& why) const {
+    detail::explain_unknown_query(why);
+    if (!kind || why.detail.find(detail::kinds_version_suffix) == std::string::npos)
+      return;
+    const auto first
+        = kind->common_from == 0 && board.service_version() > 0 ? 1 : kind->common_from;
+    why.detail = detail::in_service_terms(std::move(why.detail), first);
+  }
 
   const member_id self;
   const std::string address; ///< this node's address in the roster

@@ -36,7 +36,7 @@ template <class M, class Tag, std::uint32_t Released> constexpr bool explain_mem
                 "fields had before: that is at first the member's version");
   static_assert(Tag::number == wire::adopted_member || versions::first_with(1) > Released,
                 "the adopted machine was released without this member: add adds_member to "
-                "`versions`, with a new machine_version");
+                "`versions`, with a new version");
   static_assert(versions::ends_own_counts(),
                 "service_version counts all fields and own members. A released service keeps its "
                 "rows, and appends one_version_from<N>, with N above each of its versions");
@@ -59,7 +59,7 @@ template <class M, class C, std::uint32_t Released> constexpr bool explain_own_c
     static_assert(checks_command<M, C>, "has a check that is not static, or that does not return "
                                         "std::optional<std::string>");
     static_assert(since_of<C> > Released, "the adopted machine was released without this command: "
-                                          "give it `since`, with a new machine_version");
+                                          "give it `since`, with a new version");
   }
   return true;
 }

@@ -95,7 +95,7 @@ public:
             += path_ + ": the file lacks `" + own.key + " = " + own.value
                + (own.key.starts_with("command ") ? "`. A new command needs `since`"
                                                   : "`. A member needs a row in `versions`")
-               + " and a new machine_version\n";
+               + " and a new version\n";
     for (const auto& line : stored)
       if (is_sample(line) && differences_.empty()) // later samples would repeat the difference
         if (const auto why = thrown_by([&] { replay(line); }))
@@ -242,6 +242,8 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   const auto versions = versions_in(directory);
   if (!versions)
     return tl::unexpected{versions.error()};
+  const std::string counter
+      = current.blank->kind().common_from > 0 ? "service_version" : "machine_version";
   comparison newest{current, known, path_of(known)};
   auto with_positions = current.kinds;
   add_positions(wire::detail::types_of(*current.blank), with_positions.samples);
@@ -268,19 +270,17 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
       newest.check_file(*stored);
       newest_lines = std::move(*stored);
     } else {
-      differences += path_of(version) + ": machine_version is only " + std::to_string(known) + "\n";
+      differences += path_of(version) + ": " + counter + " is only " + std::to_string(known) + "\n";
     }
   }
   newest.check_switches(snapshots, newest_lines);
   differences += newest.differences() + kinds.differences();
   if (!differences.empty())
-    return fail(
-        errc::version_unsupported,
-        differences + "Undo the change, or raise "
-            + (current.blank->kind().common_from > 0 ? "service_version" : "machine_version")
-            + " and use added_in or since"
-            + (current.advice && !versions->empty() ? current.advice(differences, versions->back())
-                                                    : ""));
+    return fail(errc::version_unsupported,
+                differences + "Undo the change, or raise " + counter + " and use added_in or since"
+                    + (current.advice && !versions->empty()
+                           ? current.advice(differences, versions->back())
+                           : ""));
   const auto before = newest_lines.size();
   newest.extend(newest_lines);
   kinds.extend(newest_lines);

@@ -37,7 +37,7 @@ public:
       for (const auto& own : recorded.layouts)
         if (!keys_.contains(own.key) && !records_query(own))
           all += recorded.path + ": the file lacks `" + own.key + " = " + own.value
-                 + "`. A new kind or message needs `since`, and a new machine_version\n";
+                 + "`. A new kind or message needs `since`, and a new version\n";
     return all;
   }
 
@@ -77,7 +77,7 @@ private:
       return own ? compare("the encoding", own->value) : "";
     }
     if (version > build_.version)
-      return "the machine_version of the kinds is only " + std::to_string(build_.version);
+      return "this build has only version " + std::to_string(build_.version);
     if (!versions_.contains(version))
       versions_[version] = {path, layouts_in(version)};
     const auto* own = find_line(versions_[version].layouts, line.key);
