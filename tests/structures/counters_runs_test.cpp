@@ -76,6 +76,10 @@ struct counters_model : key_model<number_row> {
     return page(q, at, [](const number_row& row) { return row.value; });
   }
 
+  [[nodiscard]] numbers::page query(const numbers::list_all& q, read_at at) const {
+    return query(numbers::list{q.keys, UINT32_MAX}, at);
+  }
+
   [[nodiscard]] number_row open(const std::string& key, bool is_sequence, applied_at at) const {
     const auto row = live(key, at.stamp).value_or(number_row{.is_sequence = is_sequence});
     if (row.is_sequence != is_sequence)

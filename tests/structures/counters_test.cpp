@@ -36,6 +36,15 @@ TEST_CASE_FIXTURE(fixture, "a sum beyond a bound or beyond 64 bits changes nothi
   CHECK(machine.value_of("a") == INT64_MIN);
 }
 
+TEST_CASE_FIXTURE(fixture, "list_all returns more counters than a page has") {
+  for (std::uint32_t i = 0; i <= page_keys_max; ++i)
+    apply(numbers::add{std::to_string(i), 7});
+  const auto all = machine.query(numbers::list_all{}, {now.index, now.stamp});
+  CHECK(all.items.size() == page_keys_max + 1);
+  CHECK(all.items.back().second == 7);
+  CHECK_FALSE(all.next);
+}
+
 TEST_CASE_FIXTURE(fixture, "a counter that returns to 0 takes no space, unless it has a deadline") {
   apply(numbers::add{"a", 2});
   apply(numbers::add{"a", -2});

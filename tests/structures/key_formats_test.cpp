@@ -50,7 +50,7 @@ TEST_CASE("the commands of a map have their recorded bytes, replies and effects"
       m::transact{{m::erase{"a"}, m::get{"c"}, m::require{"c", is_absent}}},
       m::transact{{m::erase{"a"}, m::put{"a"}}}, m::list{{"a", "z"}, 1}, m::list{{}, 9, true},
       m::set_limits{{2, 14}}, m::put{"e"}, m::put{"a", "longer"}, m::put{"a", "", -1s},
-      m::get_usage{});
+      m::get_usage{}, m::list_all{{"a", "z"}}, m::list_all{{}, true});
 }
 
 TEST_CASE("the commands of counters have their recorded bytes, replies and effects") {
@@ -60,7 +60,7 @@ TEST_CASE("the commands of counters have their recorded bytes, replies and effec
                     c::add{"b"}, c::add{"b", 3, 0, 9, 4s}, c::set{"b", -7, 60s}, c::get{"b"},
                     c::take_ids{"c", 10}, c::take_ids{"c", 2, 100}, c::take_ids{"c", INT64_MAX},
                     c::add{"c"}, c::take_ids{"b"}, c::list{{"b", "d"}, 1}, c::set_limits{{2, 99}},
-                    c::add{"d"}, c::erase_sequence{"c"}, c::get_usage{});
+                    c::add{"d"}, c::erase_sequence{"c"}, c::get_usage{}, c::list_all{{"b", "z"}});
 }
 
 TEST_CASE("the commands of a limiter have their recorded bytes, replies and effects") {

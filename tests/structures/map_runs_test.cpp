@@ -83,6 +83,10 @@ struct map_model : key_model<text_row> {
     });
   }
 
+  [[nodiscard]] texts::page query(const texts::list_all& q, read_at at) const {
+    return query(texts::list{q.keys, UINT32_MAX, q.keys_only}, at);
+  }
+
   /// Returns true if the step's condition holds.
   static bool take_step(const texts::step& step, const std::optional<text_row>& old, rows& next,
                         applied_at at) {

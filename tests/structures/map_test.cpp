@@ -197,6 +197,30 @@ TEST_CASE_FIXTURE(fixture, "large values shorten a page, and a transaction reads
   CHECK(is_refused_for("the transaction reads", texts::transact{{32, texts::get{"a"}}}));
 }
 
+TEST_CASE_FIXTURE(fixture, "list_all returns each live key of a range, beyond the size of a page") {
+  for (std::uint32_t i = 0; i <= page_keys_max; ++i)
+    apply(texts::put{"a/" + std::to_string(i), std::string(200, 'v')});
+  apply(texts::put{"b", "brief", 1s});
+  apply(texts::put{"c", "lasting"});
+  const auto all = ask(texts::list_all{});
+  CHECK(all.items.size() == page_keys_max + 3);
+  CHECK_FALSE(all.next);
+  CHECK(all.index == now.index);
+  CHECK(ask(texts::list_all{with_prefix("a/")}).items.size() == page_keys_max + 1);
+  const auto later = machine.query(texts::list_all{{"b"}}, {now.index, now.stamp + 1s});
+  REQUIRE(later.items.size() == 1);
+  CHECK(later.items[0].second.value == "lasting");
+}
+
+TEST_CASE_FIXTURE(fixture, "list_all refuses a range beyond its limit, and names the limit") {
+  for (const auto* key : {"a", "b"})
+    apply(texts::put{key, std::string(list_all_bytes_max / 2, 'v')});
+  CHECK_THROWS_WITH_AS(static_cast<void>(ask(texts::list_all{})),
+                       doctest::Contains{"but list_all_bytes_max is 7340032"}, refusal);
+  CHECK(ask(texts::list_all{{"b"}}).items.size() == 1);
+  CHECK(ask(texts::list_all{.keys_only = true}).items.size() == 2);
+}
+
 TEST_CASE_FIXTURE(fixture, "a frozen map keeps its content while the original changes") {
   apply(texts::put{"a", "1", 1s});
   apply(texts::touch{"a", 2s});

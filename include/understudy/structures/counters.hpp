@@ -13,6 +13,7 @@
 /// docs/developing/structures.md is the manual. The bytes and the effect of a released command
 /// never change.
 
+#include <understudy/core/library_message.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_code.hpp>
@@ -120,11 +121,22 @@ public:
     template <class Archive> void serialize(Archive& archive) { archive(keys, limit); }
   };
 
+  /// Reads a whole range at one index, as `follow` needs it. The reply has no `next`. A range
+  /// beyond `list_all_bytes_max` fails with `rejected`.
+  struct list_all {
+    using reply = page;
+    using message_id = library_message<30, Key>;
+    static constexpr structure_version since{1}; ///< it needs a newer build, but no switch
+    key_range<Key> keys = {};
+
+    template <class Archive> void serialize(Archive& archive) { archive(keys); }
+  };
+
   using set_limits = set_key_limits;
   using get_usage = get_key_usage;
 
   using commands = understudy::commands<add, set, take_ids, erase_sequence, set_limits>;
-  using queries = understudy::queries<get, list, get_usage>;
+  using queries = understudy::queries<get, list, get_usage, list_all>;
 
   /// No reply depends on this step, because a deadline has its own tick.
   static constexpr interval time_step = std::chrono::seconds{1};
@@ -189,6 +201,10 @@ public:
 
   [[nodiscard]] page query(const list& q, read_at at) const {
     return table_.page(q.keys, q.limit, at, [](const row& one) { return one.content.value; });
+  }
+
+  [[nodiscard]] page query(const list_all& q, read_at at) const {
+    return table_.whole(q.keys, at, [](const row& one) { return one.content.value; });
   }
 
   [[nodiscard]] key_usage query(const get_usage&) const { return usage(); }

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Lists a range of keys in pages.
+/// Lists a range of keys, in pages or as a whole.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/wire/codec.hpp>
@@ -20,6 +20,10 @@ inline constexpr std::uint32_t page_keys_max = 10'000;
 
 /// A page ends with the key at which its keys and values reach this size.
 inline constexpr std::uint64_t page_bytes_max = 1 << 20;
+
+/// Maximum encoded size of the items in a reply to `list_all`. It is below the default
+/// `body_bytes_max`, so that the reply can travel between processes.
+inline constexpr std::uint64_t list_all_bytes_max = 7 << 20;
 
 /// The keys from `from` up to `to`, without `to`. An absent end is open.
 template <class Key> struct key_range {

@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -58,14 +59,30 @@ public:
     key_page<Key, std::invoke_result_t<ItemOf, const row&>> made{.index = at.index};
     auto keys_left = std::clamp<std::uint32_t>(limit, 1, page_keys_max);
     std::uint64_t size = 0;
-    for (auto i = keys.from ? rows_.lower_bound(*keys.from) : rows_.begin();
-         i != rows_.end() && (!keys.to || i->first < *keys.to); ++i, --keys_left) {
+    for (auto i = first_in(keys); is_before_end(i, keys); ++i, --keys_left) {
       if (keys_left == 0 || size >= page_bytes_max) {
         made.next = i->first;
         break;
       }
       if (i->second.is_live(at.stamp))
         size += all_bytes(made.items.emplace_back(i->first, item_of(i->second)));
+    }
+    return made;
+  }
+
+  /// Returns a whole range as one page. Refuses a range beyond `list_all_bytes_max`.
+  template <class ItemOf>
+  [[nodiscard]] auto whole(const key_range<Key>& keys, read_at at, ItemOf item_of) const {
+    key_page<Key, std::invoke_result_t<ItemOf, const row&>> made{.index = at.index};
+    std::uint64_t size = 0;
+    for (auto i = first_in(keys); is_before_end(i, keys); ++i) {
+      if (i->second.is_live(at.stamp))
+        size += all_bytes(made.items.emplace_back(i->first, item_of(i->second)));
+      if (size > list_all_bytes_max)
+        refuse("the first " + std::to_string(made.items.size()) + " keys of list_all have "
+               + std::to_string(size) + " bytes, but list_all_bytes_max is "
+               + std::to_string(list_all_bytes_max)
+               + ": ask for a smaller range, or read pages with list");
     }
     return made;
   }
@@ -162,6 +179,16 @@ public:
   }
 
 private:
+  using position = typename cow_map<Key, row, std::less<>>::const_iterator;
+
+  [[nodiscard]] position first_in(const key_range<Key>& keys) const {
+    return keys.from ? rows_.lower_bound(*keys.from) : rows_.begin();
+  }
+
+  [[nodiscard]] bool is_before_end(const position& i, const key_range<Key>& keys) const {
+    return i != rows_.end() && (!keys.to || i->first < *keys.to);
+  }
+
   void derive_from_rows() {
     bytes_ = 0;
     deadlines_ = {};

@@ -13,6 +13,7 @@
 /// docs/developing/structures.md is the manual. The bytes and the effect of a released command
 /// never change.
 
+#include <understudy/core/library_message.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_code.hpp>
@@ -148,11 +149,23 @@ public:
     template <class Archive> void serialize(Archive& archive) { archive(keys, limit, keys_only); }
   };
 
+  /// Reads a whole range at one index, as `follow` needs it. The reply has no `next`. A range
+  /// beyond `list_all_bytes_max` fails with `rejected`.
+  struct list_all {
+    using reply = page;
+    using message_id = library_message<29, Key, Value>;
+    static constexpr structure_version since{1}; ///< it needs a newer build, but no switch
+    key_range<Key> keys = {};
+    bool keys_only = false; ///< each entry has a default value in place of its own
+
+    template <class Archive> void serialize(Archive& archive) { archive(keys, keys_only); }
+  };
+
   using set_limits = set_key_limits;
   using get_usage = get_key_usage;
 
   using commands = understudy::commands<put, erase, touch, transact, set_limits>;
-  using queries = understudy::queries<get, list, get_usage>;
+  using queries = understudy::queries<get, list, get_usage, list_all>;
 
   /// Only the remaining time in a reply depends on this step, because a deadline has its own tick.
   static constexpr interval time_step = std::chrono::seconds{1};
@@ -290,10 +303,11 @@ public:
   }
 
   [[nodiscard]] page query(const list& q, read_at at) const {
-    return table_.page(q.keys, q.limit, at, [&](const row& one) {
-      return entry{q.keys_only ? Value{} : one.content.value, one.content.revision,
-                   one.ttl(at.stamp)};
-    });
+    return table_.page(q.keys, q.limit, at, entry_maker{q.keys_only, at.stamp});
+  }
+
+  [[nodiscard]] page query(const list_all& q, read_at at) const {
+    return table_.whole(q.keys, at, entry_maker{q.keys_only, at.stamp});
   }
 
   [[nodiscard]] key_usage query(const get_usage&) const { return usage(); }
@@ -331,6 +345,15 @@ private:
   };
 
   using row = typename detail::key_table<Key, stored>::row;
+
+  struct entry_maker {
+    bool keys_only = false;
+    log_time now = {};
+
+    entry operator()(const row& one) const {
+      return {keys_only ? Value{} : one.content.value, one.content.revision, one.ttl(now)};
+    }
+  };
 
   [[nodiscard]] static log_index revision_in(const row* found) {
     return found ? found->content.revision : log_index{};

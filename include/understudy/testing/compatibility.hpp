@@ -86,6 +86,11 @@ template <class M, class R> [[nodiscard]] sample sample_of(const R& what) {
     return {"query " + name, encode_query<M>(what)};
 }
 
+/// The library has added the query `R` to all versions of a structure. It has no line,
+/// because an update of the library must leave an application's files as they are.
+template <class R>
+concept added_without_version = understudy::detail::added_to_structure<R> && since_of<R> == 1;
+
 /// Adds the lines of a state machine itself, without those of its members. Each command or query
 /// that exists in `version` has a line.
 template <class M>
@@ -97,7 +102,7 @@ void add_own_layouts([[maybe_unused]] const M& machine, const std::string& suffi
   for_each_request<M>([&]<class R>(const R& request, const request_place& at) {
     const bool is_unused = understudy::detail::hides_structure_version<M>
                            && understudy::detail::added_to_structure<R>;
-    if (!is_unused && since_of<R> <= version)
+    if (!is_unused && !added_without_version<R> && since_of<R> <= version)
       to.push_back({at.text() + suffix, short_name(typeid(R)) + " " + layout.describe(request)
                                             + " -> " + layout.describe(typename R::reply{})});
   });
