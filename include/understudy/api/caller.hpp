@@ -118,6 +118,8 @@ public:
 
   /// Sends `who` the request `(what, reply)`, and then all later changes as `subscribe_to_changes`
   /// does. If the node has lost changes that `who` needs, `who` gets a new reply instead.
+  ///
+  /// The reply must have the whole state, so the log warns of a page that further pages follow.
   template <query_of<M> Q, std::convertible_to<receiver_of<change_batch<M>>> Handle>
     requires std::convertible_to<Handle, caf::actor>
              || std::constructible_from<caf::typed_actor<handles<void, Q, typename Q::reply>>,
@@ -186,8 +188,11 @@ private:
   template <class Q, class Pass>
   [[nodiscard]] static detail::change_order<M> order_with_state(const Q& what, Pass pass) {
     const auto decode = [pass](detail::subscription_actor& by, const bytes& encoded) {
-      return decode_reply_as<typename Q::reply>(encoded).map(
-          [&](typename Q::reply&& state) { pass(by, std::move(state)); });
+      return decode_reply_as<typename Q::reply>(encoded).map([&](typename Q::reply&& state) {
+        if (detail::has_next_page(state))
+          by.warn_of_first_page();
+        pass(by, std::move(state));
+      });
     };
     return {.query = detail::query_request<M>(what, {}), .pass_state = decode};
   }

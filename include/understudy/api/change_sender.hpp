@@ -11,6 +11,7 @@
 #include <understudy/core/errors.hpp>
 
 #include <chrono>
+#include <concepts>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -28,6 +29,22 @@ template <state_machine M> struct change_batch {
 };
 
 namespace detail {
+
+/// Returns true for a page after which further pages follow. It knows the fields by which the
+/// structures report that.
+template <class Reply> [[nodiscard]] bool has_next_page([[maybe_unused]] const Reply& reply) {
+  if constexpr (requires { requires std::same_as<decltype(Reply::has_more), bool>; })
+    return reply.has_more;
+  else if constexpr (requires { requires std::same_as<decltype(Reply::more), bool>; })
+    return reply.more;
+  else if constexpr (requires {
+                       reply.items.size();
+                       reply.next.has_value();
+                     })
+    return reply.next.has_value();
+  else
+    return false;
+}
 
 template <state_machine M> struct change_order {
   std::shared_ptr<watch_cursor> cursor = nullptr;
