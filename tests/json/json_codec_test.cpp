@@ -11,6 +11,7 @@
 #include <set>
 #include <stdexcept>
 #include <string>
+#include <variant>
 #include <vector>
 
 namespace json_codec_test {
@@ -89,6 +90,38 @@ TEST_CASE("an enum with save_minimal arrives as it was named") {
   CHECK(refusal_of<side>("0").starts_with("the body must be one of buy, sell"));
   CHECK(refusal_of<side>(R"("count")").starts_with("the body must be a value that its enum can"));
   CHECK(refusal_of<tier>(R"("glod")").starts_with("the body must be one of basic, gold"));
+}
+
+struct place {
+  int floor = 0;
+};
+
+struct reading {
+  static constexpr bool ignores_unknown_fields = true;
+  int degrees = 0;
+  place at = {};
+  std::variant<int, place> source = {};
+  std::vector<reading> earlier = {};
+};
+
+struct upload {
+  static constexpr bool ignores_unknown_fields = false;
+  reading last = {};
+};
+
+TEST_CASE("a type that ignores unknown fields reads its other fields") {
+  const auto got = decode_json<upload>(
+      R"({"last":{"battery":{"volts":[3]},"degrees":21,"earlier":[{"rssi":null,"degrees":20}]}})");
+  REQUIRE(got);
+  CHECK(got->last.degrees == 21);
+  CHECK(got->last.earlier.at(0).degrees == 20);
+  CHECK(refusal_of<reading>(R"({"battery":3,"degrees":"warm"})").starts_with("'degrees' must be"));
+}
+
+TEST_CASE("the types around and inside a type that ignores unknown fields stay strict") {
+  CHECK(refusal_of<upload>(R"({"battery":3})").starts_with("'battery' is an unknown field"));
+  CHECK(refusal_of<reading>(R"({"at":{"room":3}})").starts_with("'at.room' is an unknown field"));
+  CHECK(refusal_of<reading>(R"({"source":{"gps":3}})").starts_with("'source.gps' is an unknown"));
 }
 
 struct overloaded {

@@ -202,6 +202,8 @@ private:
     std::vector<const json_tree*> values(type.parts.size());
     for (const auto& item : given.items) {
       const auto part = part_for(type, item);
+      if (part == type.parts.end())
+        continue;
       if (item.is == kind::null && (part->form != form::optional || !is_name_of(*part, item.name)))
         continue;
       if (std::exchange(values[static_cast<std::size_t>(std::distance(type.parts.begin(), part))],
@@ -289,7 +291,7 @@ private:
       need(version_ + 1, "");
   }
 
-  /// Returns the field or the alternative that `item` names.
+  /// Returns the field or the alternative that `item` names, or the end for an ignored field.
   [[nodiscard]] std::list<description>::const_iterator part_for(const description& type,
                                                                 const json_tree& item) {
     const std::string_view name = item.name;
@@ -300,7 +302,7 @@ private:
         return has_own_texts(part)
                && is_name_of(part, name.substr(0, name.size() - coded_suffix.size()));
       });
-    if (found != type.parts.end())
+    if (found != type.parts.end() || type.ignores_unknown_fields)
       return found;
     std::vector<std::string> known;
     for (const auto& part : type.parts)

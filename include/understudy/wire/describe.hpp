@@ -245,6 +245,7 @@ private:
     if constexpr (Named) {
       using lister = typename decltype(lister_of<T>())::type;
       current().takes_bytes = is_specialized<T> || !lists_fields_itself<T>;
+      current().ignores_unknown_fields = requires { requires T::ignores_unknown_fields; };
       if constexpr (codable<T>)
         confirm_fields(value_writer{__builtin_addressof(value)});
       if constexpr (derived_aggregate<T> && !names_fields<lister>)

@@ -71,6 +71,7 @@ struct description {
   bool ignores_order = false; ///< it is a map or a set whose keys are unique
   bool is_map = false;        ///< `ignores_order`, and each item is a tuple that begins with a key
   bool recurs = false;        ///< it is the `enclosing` of one of its parts
+  bool ignores_unknown_fields = false; ///< its JSON may have fields that the record does not have
 
   const std::type_info* type = nullptr;       ///< of a record, container, enum or opaque type
   std::optional<std::uint32_t> class_version; ///< precedes the type's first value in an archive
