@@ -12,6 +12,9 @@ endforeach()
 
 # Each of tests/compile_fail/*.cpp must fail to compile, with the error in its first line.
 understudy_glob(misuses "${tests}" compile_fail/*.cpp)
+if(UnderstudyCAF_VERSION VERSION_LESS 1) # it needs no ids for messages
+  list(FILTER misuses EXCLUDE REGEX "/kind_without_ids[.]cpp$")
+endif()
 foreach(misuse IN LISTS misuses)
   cmake_path(GET misuse STEM name)
   understudy_test(compile_fail.${name} "${CMAKE_COMMAND}"

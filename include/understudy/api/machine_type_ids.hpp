@@ -118,8 +118,8 @@ using new_messages = decltype(without_ids<Place>((messages_of<Arguments>() + ...
 
 template <class... Missing> constexpr bool explain_missing_ids(message_list<Missing...>) {
   static_assert(sizeof...(Missing) == 0,
-                "CAF 1.x needs an id for each message: write UNDERSTUDY_MESSAGES_OF(name, "
-                "YourStateMachine) after the state machine");
+                "CAF 1.x needs an id for each message: list the state machine or the kind of "
+                "these types in UNDERSTUDY_MESSAGES_OF(name, ...), before its first use");
   return sizeof...(Missing) == 0;
 }
 
@@ -127,9 +127,22 @@ template <class... Missing> constexpr bool explain_missing_ids(message_list<Miss
 template <class List>
 inline constexpr bool are_messages = explain_missing_ids(without_ids<List>(List{}));
 
+template <class Kind, class... Missing> constexpr bool explain_kind_ids(message_list<Missing...>) {
+  if constexpr (sizeof...(Missing) > 0)
+    static_assert(never<Kind>, "the kind is missing from UNDERSTUDY_MESSAGES_OF: add it there, "
+                               "because CAF 1.x needs an id for each of its messages");
+  return sizeof...(Missing) == 0;
+}
+
+/// True if CAF knows the messages of `Kind`. Otherwise it reports one error, and is false.
+template <class Kind>
+inline constexpr bool is_known_kind
+    = explain_kind_ids<Kind>(without_ids<Kind>(with_replies(typename Kind::messages{})));
+
 #else
 
 template <class List> inline constexpr bool are_messages = true;
+template <class Kind> inline constexpr bool is_known_kind = true;
 
 #endif
 

@@ -18,6 +18,7 @@
 #include <understudy/named/named_host.hpp>
 #include <understudy/named/named_self.hpp>
 
+#include <concepts>
 #include <functional>
 #include <memory>
 #include <tuple>
@@ -27,6 +28,15 @@
 namespace understudy::structures {
 
 namespace detail {
+
+/// True if the `handle` for `M` takes `named<K>&`, or if a shared object does. `kind` takes a
+/// function of the long form with that mistake for a shared object.
+template <class K, class M, class... Shared>
+concept takes_mutable_me = requires(M& what, named<K>& me) {
+  me.state().handle(what, me);
+} || requires(M& what, named<K>& me, Shared&... shared) {
+  me.state().handle(what, me, shared...);
+} || (std::invocable<Shared&, caf::event_based_actor*, named<K>&> || ...);
 
 /// Calls the `handle` for `M` with as many of the leading arguments as it takes.
 template <class K, class M, class... Shared>
@@ -38,9 +48,14 @@ auto call_member(M& what, const named<K>& me, [[maybe_unused]] Shared&... shared
   else if constexpr (requires { me.state().handle(what); })
     return me.state().handle(what);
   else {
-    static_assert(understudy::detail::never<M>,
-                  "the message has no handle(message), handle(message, me) or handle(message, me, "
-                  "all shared objects)");
+    if constexpr (takes_mutable_me<K, M, Shared...>)
+      static_assert(understudy::detail::never<M>,
+                    "`me` must be const: declare it as `const named<Kind>& me`");
+    else
+      static_assert(
+          understudy::detail::never<M>,
+          "the message has no handle(message), handle(message, me) or handle(message, me, "
+          "all shared objects)");
     return caf::error{};
   }
 }
@@ -102,13 +117,17 @@ template <class Node, class Tag, class... Others>
 /// `static kind_options hosting()` sets its options.
 template <actor_kind K, class... Shared>
   requires(!std::invocable<Shared, caf::event_based_actor*, named<K>> && ...)
-[[nodiscard]] hosted_kind kind(Shared... shared) {
-  auto objects = std::make_tuple(std::move(shared)...);
-  const auto serve = [all = std::make_shared<decltype(objects)>(std::move(objects))](
-                         caf::event_based_actor*, const named<K>& me) {
-    return detail::member_behavior(me, all, typename K::messages{});
-  };
-  return kind<K>(serve, detail::options_of<K>());
+[[nodiscard]] hosted_kind kind([[maybe_unused]] Shared... shared) {
+  if constexpr (!understudy::detail::is_known_kind<K>) {
+    return {};
+  } else {
+    auto objects = std::make_tuple(std::move(shared)...);
+    const auto serve = [all = std::make_shared<decltype(objects)>(std::move(objects))](
+                           caf::event_based_actor*, const named<K>& me) {
+      return detail::member_behavior(me, all, typename K::messages{});
+    };
+    return kind<K>(serve, detail::options_of<K>());
+  }
 }
 
 } // namespace understudy::structures
