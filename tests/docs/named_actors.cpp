@@ -74,6 +74,11 @@ understudy::expected<int> add_once(const structures::named_client& names,
   return count;
 }
 
+void expire_soon(const structures::named_client& names) {
+  if (const auto sent = names.send<cart>("42", cart::expire{}, 1h).get(); !sent)
+    std::cerr << sent.error() << '\n';
+}
+
 void show_counts(const std::stop_token& stop, const structures::named_client& names) {
   auto count = names.query<cart>("42", cart::count{}).get();
   while (count) {
