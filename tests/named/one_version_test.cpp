@@ -102,7 +102,15 @@ struct theater : combined<theater, seats, books> {
     using reply = int;
     bool by_letter = false;
   };
-  using commands = understudy::commands<book, book_twice>;
+  struct pass_on {
+    using reply = int;
+    mail::letter what;
+  };
+  using commands = understudy::commands<book, book_twice, pass_on>;
+  static int apply(const pass_on& sent, transaction& all) {
+    all.apply<seats>(sent.what);
+    return 0;
+  }
   static int apply(book_twice what, transaction& all) {
     const passes both{{pass{0, 1}, pass{0, 2}}};
     if (!what.by_letter)
@@ -138,9 +146,24 @@ static_assert(!understudy::detail::member_versions<hasty<>, jobs>::ends_own_coun
 static_assert(
     !understudy::detail::member_versions<hasty<one_version_from<4>>, jobs>::ends_own_counts());
 
+struct usher {
+  static constexpr std::string_view kind_name = "usher";
+  struct ring {};
+  struct greet {
+    static constexpr std::uint32_t since = 2;
+  };
+  using messages = commands<ring, greet>;
+
+  void handle(ring, const named<usher>& me) {
+    me.submit<theater>(theater::pass_on{letter_to<usher>("b", greet{})});
+  }
+  void handle(greet) {}
+};
+
 } // namespace one_version_test
 
-UNDERSTUDY_MESSAGES_OF(one_version_messages, one_version_test::theater, one_version_test::seat)
+UNDERSTUDY_MESSAGES_OF(one_version_messages, one_version_test::theater, one_version_test::seat,
+                       one_version_test::usher)
 
 namespace one_version_test {
 
@@ -253,6 +276,18 @@ TEST_CASE("the gate sees the command that a handler has submitted") {
   const auto& table = kind_of<theater>().commands;
   CHECK(table.is_within(body, 2, table.counts_in(2)));
   CHECK_FALSE(table.is_within(body, 2, table.counts_in(1)));
+}
+
+TEST_CASE("the bench and the host's log name only the version of the service") {
+  testing::actor_bench<theater> bench;
+  REQUIRE(bench.begin_update());
+  REQUIRE(bench.host({kind<usher>()}));
+  const doctest::Contains wanted{"a message needs version 2 of the service: update all nodes"};
+  CHECK(bench.send<usher>("a", usher::greet{}).error().detail.c_str() == wanted);
+  REQUIRE(bench.send<usher>("a", usher::ring{}));
+  REQUIRE(bench.advance(1min));
+  CHECK(bench.warnings().at(0).c_str() == wanted);
+  CHECK(bench.aside()->empty());
 }
 
 TEST_CASE("a host refuses a kind that is newer than its service") {

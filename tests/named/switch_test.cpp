@@ -66,6 +66,12 @@ struct keyed {
   using ticket = std::set<other_draft::ticket>;
 };
 
+struct lounge {
+  static constexpr std::string_view kind_name = "lounge";
+  static constexpr std::uint32_t since = 2;
+  using messages = commands<buy>;
+};
+
 template <class Build> struct seat {
   static constexpr std::string_view kind_name = "seat";
   using messages = commands<buy>;
@@ -161,6 +167,14 @@ TEST_CASE_FIXTURE(updated, "the refusal of a new message names the version of th
     CHECK(at.submit(mail::letter{"seat/a", {bytes{"new"}, 2}}).get().error().detail
           == "a message needs version 2 of the service: update all nodes and hosts, and run "
              "nodectl finish-update");
+}
+
+TEST_CASE_FIXTURE(updated, "a named_client names the version of the service too") {
+  const named_client names{system, own->member<actors>(), 60s};
+  CHECK(names.send<lounge>("a", buy{})
+            .get()
+            .error()
+            .detail.starts_with("a message needs version 2 of the service: "));
 }
 
 TEST_CASE_FIXTURE(updated, "the switch is refused while two nodes have other drafts of a kind") {

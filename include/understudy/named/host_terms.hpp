@@ -67,6 +67,8 @@ namespace understudy::structures::detail {
     return why;
   const auto rest = why.detail.substr(at + before.size());
   const auto used = rest.substr(0, rest.find(' '));
+  if (terms.has_one_version)
+    why.detail.replace(at, before.size(), " of the service, but version ");
   why.detail += terms.has_one_version
                     ? ". Run a build whose service has version " + used + " or a later one"
                     : ". If this build has removed the newest kind, write `static constexpr "

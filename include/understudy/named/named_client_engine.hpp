@@ -116,6 +116,8 @@ public:
   /// Returns `then` for either actor, where an exception must not cost the calls of other callers.
   template <class T> [[nodiscard]] auto guarded(result_taker<T> then) {
     return [kept = shared_from_this(), then = std::move(then)](expected<T> got) {
+      if (!got)
+        kept->source.first->reword(got.error());
       try {
         then(std::move(got));
       } catch (...) {

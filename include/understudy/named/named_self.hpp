@@ -168,11 +168,10 @@ template <class M, class... Handlers> constexpr bool explain_handler() {
 }
 
 /// Fails to compile, with the reason, unless the handlers can serve all messages.
-template <class... Handlers, class... Ms>
-constexpr bool explain_handlers([[maybe_unused]] commands<Ms...> all) {
+template <class K, class... Handlers, class... Ms>
+constexpr bool explain_handlers(commands<Ms...>) {
   if constexpr (understudy::detail::explain_messages(commands<Ms...>{}))
-    return (explain_handler<Ms, Handlers...>() && ...)
-           && understudy::detail::are_messages<decltype(understudy::detail::with_replies(all))>;
+    return (explain_handler<Ms, Handlers...>() && ...) && understudy::detail::is_known_kind<K>;
   else
     return false;
 }
@@ -204,7 +203,7 @@ public:
     using messages = typename K::messages;
     own_->has_behavior = true;
     caf::message_handler all{[](actor_task& task) { task.run(); }};
-    if constexpr (detail::explain_handlers<Handlers...>(messages{}))
+    if constexpr (detail::explain_handlers<K, Handlers...>(messages{}))
       (detail::add_handler(all, handlers, own_, messages{}), ...);
     return all;
   }

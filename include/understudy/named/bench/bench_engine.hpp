@@ -5,6 +5,7 @@
 /// Runs the log, the host, the sender and the actors of a test bench in turns, and moves their
 /// time.
 
+#include <understudy/core/caller_texts.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/named/bench.hpp>
 #include <understudy/named/bench/bench_front.hpp>
@@ -89,7 +90,7 @@ public:
   expected<reply> call(member_route to, expected<request_body> what) override {
     settle();
     auto result = bench_target{log_, to}.run(std::move(what));
-    return settle() ? result : tl::unexpected{log_.health().error()};
+    return settle() ? reworded(std::move(result)) : tl::unexpected{log_.health().error()};
   }
 
   expected<bytes> send(expected<mail::letter> what, bool wants_answer,
@@ -176,7 +177,15 @@ private:
     begin([result](expected<bytes> got) { *result = std::move(got); });
     while (settle() && !*result)
       move_time(instant::max());
-    return log_.health() ? **result : tl::unexpected{log_.health().error()};
+    return log_.health() ? reworded(**result) : tl::unexpected{log_.health().error()};
+  }
+
+  /// Gives an error the text that the caller of a node gets.
+  template <class T> [[nodiscard]] expected<T> reworded(expected<T> got) const {
+    if (!got)
+      got.error().detail
+          = understudy::detail::in_service_terms(got.error().detail, log_.kind().common_from);
+    return got;
   }
 
   /// The actor ignores the messages that it gets while the bench is destroyed.

@@ -4,6 +4,7 @@
 /// \file
 /// Commits the results of a host in batches, and acts on their verdicts.
 
+#include <understudy/core/caller_texts.hpp>
 #include <understudy/named/host/aside_log.hpp>
 #include <understudy/named/host/lifecycle.hpp>
 
@@ -142,10 +143,11 @@ private:
   }
 
   void fail_command(name_place one, const failure& why, instant now) {
+    const auto first = in_.terms.has_one_version ? std::max(in_.terms.common_from, 1U) : 0;
+    const auto reason = command_refusal(understudy::detail::in_service_terms(why.detail, first));
     if (lacks_version(why, one->attempt.result.command, in_.terms))
-      return life_.defer(one, command_refusal(why.detail), now);
-    const bytes text{command_refusal(why.detail)};
-    life_.conclude(one, {{one->attempt.result.of, mail::ending::crashed, text}}, now);
+      return life_.defer(one, reason, now);
+    life_.conclude(one, {{one->attempt.result.of, mail::ending::crashed, bytes{reason}}}, now);
   }
 
   void on_verdict(name_place one, mail::verdict got, std::uint32_t format, instant now) {
