@@ -372,7 +372,8 @@ TEST_CASE_FIXTURE(hosting,
                   "a host at an older node serves, but never runs a message without its salt") {
   lacks_take_full = true;
   start_host(3);
-  run(10ms);
+  for (int refused_queries = 2; refused_queries > 0; --refused_queries)
+    run(10ms);
   post("k/a");
   CHECK(runs("k/a"));
   use_version(4);

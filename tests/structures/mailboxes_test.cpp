@@ -154,6 +154,7 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
   const mail::letter one{"cart/42", text("one")};
   const mail::result last{
       {"cart/42", {523 + mail::slot_of("cart/42")}, {31}}, {}, bytes{"yes"}, text("new")};
+  const mail::attempt asking{"cart/42", last.of.token, {40}};
   const auto checked = testing::check_compatibility<mailboxes>(
       std::filesystem::path{__FILE__}.parent_path() / "golden" / "mailboxes", mail::join{{1}, 1h},
       mail::send{{7}, 0, 1h, {{one, {1}, true}, {one, {2}, true}, {{}, {3}}}},
@@ -181,7 +182,17 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
       mail::join{{3}, 1h, 2}, mail::take_timed{{{521}, {778}}},
       mail::claim{{521}, 1, true, {last.of.turn}},
       mail::finish_submitting{{{{last, {}, {}, bytes{"command"}}}, {{last}}}},
-      mail::get_key_usage{}, mail::read_changes{{20}}, mail::take_full{{{521}, {778}}});
+      mail::get_key_usage{}, mail::read_changes{{20}}, mail::take_full{{{521}, {778}}},
+      mail::enlist{{521}}, mail::letter{"cart/42", text("again")},
+      mail::send_inner{{{{7}, 0, 1h, {{{"b", text("inner")}, {6}, true}}}}, {{asking, 1}}},
+      mail::finish_timed{{{{asking}, {{"t", text("tick"), 1h}, {"t", {}, 2h}}}}}, one,
+      mail::set_state{"cart", "42", text("set"), 1}, mail::set_state{"cart", "42", text("set")},
+      mail::pause_names{"cart", "4", true, "why"},
+      mail::send{{7}, 0, 1h, {{one, {7}, true}, {one, {8 | mail::send::item::patient}, true}}},
+      mail::list_pauses{}, mail::inspect_name{"cart", "42"}, mail::resume_names{"cart", "4", true},
+      mail::take_guarded{{mail::take{{521}, {782}}}, 0}, mail::set_aside{{44}, "why"},
+      mail::list_states{"cart", "4", "b", 7}, mail::list_largest{"cart", "4", 7},
+      mail::report_silence{{5}, {99}, true});
   REQUIRE_MESSAGE(checked, checked.error());
   CHECK_MESSAGE(!checked->wrote, "commit the new lines");
 }

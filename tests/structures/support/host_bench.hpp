@@ -57,6 +57,8 @@ public:
     [[nodiscard]] structures::detail::handler_times times(instant) const override {
       return {began, on_thread};
     }
+    [[nodiscard]] bool has_doubted() const override { return doubts; }
+    void end_doubt() override { is_doubted = false; }
     void stop() override { stops = true; }
 
     host_bench& bench;
@@ -66,6 +68,8 @@ public:
     interval on_thread{0};
     bool has_thread = false;
     bool stops = false;
+    bool is_doubted = start.is_doubted;
+    bool doubts = false;       ///< its handler has seen the doubt
     std::uint32_t version = 0; ///< of the kinds, for the open message
   };
 
@@ -103,6 +107,8 @@ public:
         const auto answers = encode_query<structures::mailboxes>(mail::read_answers{});
         if (asked && holds_answers && asked->body.text().front() == answers.text().front())
           return false;
+        if (holds_leader && goes_to_leader(one))
+          return false;
         return asked ? has_entry_for(*asked) && !is_stalled : !delays(std::get<command>(one.what));
       });
       if (next == calls.end())
@@ -112,9 +118,18 @@ public:
     }
   }
 
+  /// Answers one query that `holds_leader` has held back.
+  void answer_at_leader() {
+    const auto next = std::ranges::find_if(calls, goes_to_leader);
+    REQUIRE(next != calls.end());
+    next->then(answer(next->what), time());
+    calls.erase(next);
+    run();
+  }
+
   void step() {
     for (const auto& [name, one] : std::map{actors})
-      if (one->stops)
+      if (one->stops && lets_actors_stop)
         host->on_ended(name, one->start.number, "", time());
     if (host && !host->has_ended())
       static_cast<void>(host->step(time()));
@@ -179,7 +194,9 @@ public:
   errc gate_error = errc::rejected;
   bool is_stalled = false;    ///< no query gets a reply
   bool holds_answers = false; ///< only the queries of the sender get no reply
-  std::uint64_t lag = 0;      ///< entries by which the replies to queries are older than the log
+  bool holds_leader = false;  ///< only the queries to the leader get no reply
+  bool lets_actors_stop = true;
+  std::uint64_t lag = 0; ///< entries by which the replies to queries are older than the log
   bool is_on_client = false;
   std::uint32_t used = 1; ///< the version of the service
   std::size_t share = 0;  ///< the slots that the host reports
@@ -190,6 +207,11 @@ public:
   std::optional<mail::host> host;
 
 private:
+  [[nodiscard]] static bool goes_to_leader(const open_call& one) {
+    const auto* asked = std::get_if<query>(&one.what);
+    return asked && asked->at_least == understudy::detail::only_at_leader;
+  }
+
   [[nodiscard]] bool has_entry_for(const query& asked) const {
     return asked.consistency == consistency::linearizable || asked.at_least + lag <= now.index;
   }
@@ -200,7 +222,7 @@ private:
       return fail(std::exchange(next_error, errc::none), "from the test");
     if (const auto* asked = std::get_if<query>(&what)) {
       const auto newest = encode_query<structures::mailboxes>(mail::take_full{}).text().front();
-      if (lacks_take_full && asked->body.text().front() == newest)
+      if (lacks_take_full && asked->body.text().front() >= newest)
         return fail(errc::undecodable, "from the test");
       return answer_query(machine, asked->body, {now.index, now.stamp}, used)
           .map([this](const bytes& body) { return reply{body, {now.index.value - lag}}; });

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/named/host/host.hpp>
+#include <understudy/structures/mailboxes.hpp>
+
+#include <doctest/doctest.h>
+
+#include "structures/support/guarded_office.hpp"
+#include "structures/support/host_bench.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+namespace mailboxes_silence_test {
+
+using namespace structure_support;
+using namespace std::chrono_literals;
+
+struct silence : guarded_office {
+  std::uint64_t report(member_id node) {
+    return apply_and_reload(mail::report_silence{node, now.index});
+  }
+  [[nodiscard]] bool has_doubt() const { return !taken().doubted.empty(); }
+};
+
+TEST_CASE_FIXTURE(silence,
+                  "a silence moves the names, which are doubted until the old lease ends") {
+  add_host({{2}, 2});
+  apply(mail::letter{"a"});
+  CHECK(report({1}) == 1);
+  CHECK(taken().doubted.size() == mail::slot_count);
+  CHECK(work().empty()); // an older host knows no doubt
+  CHECK(taken().first.at(0).is_suspect);
+  wait(lease - 1ms);
+  CHECK(has_doubt());
+  const auto seen = taken().seen;
+  wait(1ms);
+  CHECK_FALSE(ask(mail::take_guarded{{mail::take{host, seen}}}).slots.empty());
+  CHECK_FALSE(has_doubt());
+  CHECK(work().size() == 1);
+}
+
+TEST_CASE_FIXTURE(silence, "a doubt ends when the old host has certainly stopped") {
+  add_host({{2}, 2});
+  report({1});
+  const auto seen = taken().seen;
+  SUBCASE("it leaves") {
+    apply(mail::leave{{1}});
+  }
+  SUBCASE("its process has ended") {
+    apply(mail::report_end{{1}, now.index, {2}});
+    CHECK(has_doubt()); // only the leader's verdict counts
+    apply(mail::report_end{{1}, now.index});
+  }
+  SUBCASE("its node has restarted") {
+    add_host({{1}, 3});
+  }
+  CHECK_FALSE(has_doubt());
+  CHECK(taken().seen.placement != seen.placement);
+  CHECK(taken().contested.size() == mail::slot_count);
+}
+
+TEST_CASE_FIXTURE(silence, "another host of the same start ends no doubt") {
+  add_host({{2}, 2});
+  report({1});
+  const auto again = apply(mail::join{{9}, lease});
+  apply(mail::introduce{again, {{1}, 1}});
+  CHECK(has_doubt());
+}
+
+TEST_CASE_FIXTURE(silence, "a silent host keeps its lease") {
+  auto through = log_index{UINT64_MAX};
+  SUBCASE("if it is the last") {}
+  SUBCASE("if the only other host leaves") {
+    add_host({{2}, 2});
+    apply(mail::hand_over{host, {}, true});
+  }
+  SUBCASE("if it has an open trial") {
+    apply(mail::letter{"a"});
+    apply(mail::begin{attempt_of("a")});
+    add_host({{2}, 2});
+  }
+  SUBCASE("if it has renewed since") {
+    add_host({{2}, 2});
+    through = now.index;
+    apply(mail::renew{{1}, lease});
+  }
+  SUBCASE("if it has keeps_lease") {
+    apply(mail::introduce{host, {{1}, 1, "", true}});
+    add_host({{2}, 2});
+  }
+  SUBCASE("while a host of an older release has joined") {
+    add_host({{2}, 2});
+    add_host({{3}, 3}, false);
+  }
+  CHECK(apply(mail::report_silence{{1}, through}) == 0);
+  CHECK_FALSE(has_doubt());
+  CHECK(usage().set_aside == 0);
+}
+
+TEST_CASE_FIXTURE(silence, "a silence leaves the quick takeover for a later end of that node") {
+  add_host({{2}, 2});
+  report({1});
+  apply(mail::leave{{1}});
+  const auto again = apply(mail::join{{9}, lease});
+  apply(mail::introduce{again, {{1}, 1}});
+  CHECK(apply(mail::report_end{{1}, now.index}) == 1);
+}
+
+// -- the host -------------------------------------------------------------------------------------
+
+/// The host of the bench has taken over from a silent host on node 9.
+struct successor : host_bench {
+  successor() {
+    use_version(5);
+    const auto silent = apply(mail::join{{9}, 10s});
+    apply(mail::introduce{silent, {{9}, 9}});
+    apply(mail::enlist{silent});
+    start_host(5);
+    apply(mail::report_silence{{9}, now.index});
+    run();
+  }
+};
+
+TEST_CASE_FIXTURE(successor, "a handler that has seen a doubt runs once more when that ends") {
+  post("k/a");
+  post("k/b");
+  CHECK(actors.at("k/a")->is_doubted);
+  actors.at("k/a")->doubts = true;
+  SUBCASE("after a reply") {
+    end("k/a");
+  }
+  SUBCASE("after an exception") {
+    host->on_ended("k/a", actors.at("k/a")->start.number, "thrown", time());
+  }
+  end("k/b");
+  for (int i = 0; i < 9; ++i)
+    run(1s);
+  CHECK(handled.size() == 2);
+  CHECK(usage().waiting == 1);
+  run(1s);
+  REQUIRE(runs("k/a"));
+  CHECK(actors.at("k/a")->open->failures == 0);
+  CHECK_FALSE(actors.at("k/a")->is_doubted);
+  CHECK_FALSE(actors.at("k/b")->is_doubted);
+  CHECK(warnings.empty());
+}
+
+struct exposed : host_bench {
+  exposed() {
+    terms.contact_limit = 600ms;
+    start_host(5);
+  }
+
+  /// Answers the polls of the host, but none of its calls to the leader.
+  void cut_off() {
+    delays = [](const command&) { return true; };
+    holds_leader = true;
+  }
+};
+
+TEST_CASE_FIXTURE(exposed,
+                  "a host that may be cut off begins no handler until the leader replies") {
+  cut_off();
+  run(599ms);
+  post("k/a");
+  CHECK(runs("k/a"));
+  run(1ms);
+  post("k/b");
+  CHECK_FALSE(runs("k/b"));
+  holds_leader = false;
+  SUBCASE("its lease exists") {
+    run();
+    CHECK(runs("k/b"));
+  }
+  SUBCASE("another host has taken over") {
+    apply(mail::leave{{1}});
+    run();
+    CHECK(host->has_ended());
+    CHECK(handled.size() == 1);
+  }
+}
+
+TEST_CASE_FIXTURE(exposed, "a host works with a leader whose replies are all slow") {
+  cut_off();
+  run(1s);
+  post("k/a");
+  for (int i = 0; i < 2; ++i) {
+    CHECK_FALSE(runs("k/a"));
+    pass(2s);
+    answer_at_leader();
+  }
+  CHECK(runs("k/a"));
+}
+
+TEST_CASE_FIXTURE(exposed, "a busy host needs no query to the leader") {
+  holds_leader = true;
+  for (int i = 0; i < 10; ++i) {
+    post("k/a");
+    REQUIRE(runs("k/a"));
+    end("k/a");
+    run();
+    pass(500ms);
+  }
+}
+
+} // namespace mailboxes_silence_test
