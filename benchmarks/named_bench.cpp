@@ -8,11 +8,15 @@
 //   leave        the longest wait of 64 callers while a fourth node with a host leaves
 //   kill_follower, kill_leader
 //                the longest wait of 64 callers after SIGKILL to another of three durable nodes
-//   silent_death the same after SIGSTOP to a follower, with a lease of 2 s
+//   silent_follower, silent_leader
+//                the same after SIGSTOP, for ten deaths
 //   beside_blocking
 //                the longest wait of one caller beside 360 handlers that block for 5 s
 //   beside_timers
 //                the longest wait of one caller beside 200,000 timers that are due together
+//   beside_pause `of_alone` compares requests beside 100,000 paused names, whose timers are due,
+//                with those of a second cluster. It then resumes them, and counts the elections
+//   large_state  `of_small` compares requests to states of 50 kB with those to states of 8 bytes
 //   idle_names   the memory of a million names beyond their states, and what still runs for them
 
 #include <understudy/named.hpp>
@@ -65,13 +69,22 @@ struct tally {
   template <class Archive> void serialize(Archive& archive) { archive(sum); }
 };
 
+struct dossier {
+  static constexpr std::string_view kind_name = "dossier";
+  using messages = understudy::commands<tally::add>;
+  std::int64_t handle(const tally::add& what) { return sum += what.by; }
+  std::int64_t sum = 0;
+  std::string text = std::string(50'000, 'x');
+};
+
 struct numbers : understudy::as_member<1, counters<>, 2> {};
-struct entities : understudy::as_member<2, mailboxes, 4> {};
+struct entities : understudy::as_member<2, mailboxes, 5> {};
 struct service : understudy::combined<service, numbers, entities> {};
 
 } // namespace named_bench
 
-UNDERSTUDY_MESSAGES_OF(named_bench_messages, named_bench::service, named_bench::tally)
+UNDERSTUDY_MESSAGES_OF(named_bench_messages, named_bench::service, named_bench::tally,
+                       named_bench::dossier)
 
 namespace named_bench {
 
@@ -83,18 +96,12 @@ using service_node = understudy::node<service>;
                        blocking([](tally::hang) { std::this_thread::sleep_for(5s); }),
                        [me](tally::ring) { ++me.state().sum; });
   };
-  return checked(
-      spawn_host(node.body().system, node.member<entities>(), {kind<tally>(serve)}, options));
+  return checked(spawn_host(node.body().system, node.member<entities>(),
+                            {kind<tally>(serve), kind<dossier>()}, options));
 }
 
 void host_forever(const service_node& node) {
   host_on(node).ended().wait();
-}
-
-constexpr auto short_lease = 2s;
-
-void host_with_short_lease(const service_node& node) {
-  host_on(node, {.lease = short_lease}).ended().wait();
 }
 
 struct followers {
@@ -256,7 +263,7 @@ void leave(benchmark::State& state) {
   });
 }
 
-template <bool Leads> void kill_node(benchmark::State& state) {
+template <bool Leads, bool IsSilent> void end_node(benchmark::State& state) {
   report_waits(state, [] {
     const scratch_directory disk{disk_to_measure()};
     followers others{host_forever, {disk.make("first"), disk.make("second"), disk.make("third")}};
@@ -267,19 +274,57 @@ template <bool Leads> void kill_node(benchmark::State& state) {
       if (Leads && one.name == "second")
         checked(own.node.transfer_leadership(one.id).get());
     spread_actors(names);
-    return wait_during(names, [&] { others.second.kill(); });
+    return wait_during(names, [&] { IsSilent ? others.second.pause() : others.second.kill(); });
   });
 }
 
-void silent_death(benchmark::State& state) {
-  report_waits(state, [] {
-    followers others{host_with_short_lease};
-    leader own{others};
-    const auto host = host_on(own.node, {.lease = short_lease});
-    const named_client names{own.system, own.node.member<entities>()};
-    spread_actors(names);
-    return wait_during(names, [&] { others.second.pause(); });
-  });
+template <class Message>
+void send_to_others(const named_client& names, int count, clock::time_point due) {
+  for (int i = 0; i < count;) {
+    std::vector<std::future<understudy::expected<void>>> open;
+    while (i < count && open.size() < 2'000)
+      open.push_back(
+          names.send<tally>("other" + std::to_string(i++), Message{}, due - clock::now()));
+    for (auto& one : open)
+      checked(one.get());
+  }
+}
+
+void beside_pause(benchmark::State& state) {
+  followers paused_others{host_forever};
+  followers free_others{host_forever};
+  leader paused{paused_others};
+  leader alone{free_others};
+  const std::array hosts{host_on(paused.node), host_on(alone.node)};
+  const auto boxes = paused.node.member<entities>();
+  const named_client beside{paused.system, boxes};
+  const named_client without{alone.system, alone.node.member<entities>()};
+  const auto usage = [&] { return checked(boxes.query(mailboxes::get_usage{}).get()); };
+  checked(boxes.submit(mailboxes::pause_names{"tally", "other", true}).get());
+  send_to_others<tally::ring>(beside, 100'000, clock::now() + 2s);
+  while (usage().delayed > 0)
+    spread_actors(without);
+  compare(
+      state, "alone", [&] { return named_round(beside, 64); },
+      [&] { return named_round(without, 64); });
+  const auto term = paused.node.status().term;
+  checked(boxes.submit(mailboxes::resume_names{"tally", "other", true}).get());
+  while (usage().waiting > 0)
+    static_cast<void>(named_round(beside, 1));
+  state.counters["elections"] = static_cast<double>(paused.node.status().term.value - term.value);
+}
+
+void large_state(benchmark::State& state) {
+  followers others{host_forever};
+  leader own{others};
+  const auto host = host_on(own.node);
+  const named_client names{own.system, own.node.member<entities>()};
+  const auto large_round = [&] {
+    return run_round(64, [&](const std::string& name, auto then) {
+      names.async_request<dossier>({}, name, tally::add{}).then(then);
+    });
+  };
+  compare(state, "small", large_round, [&] { return named_round(names, 64); });
 }
 
 /// Sends `Count` other names a `Message` that is due `Lead` seconds later, and calls until all have
@@ -292,15 +337,7 @@ template <class Message, int Count, int Lead> void bystander(benchmark::State& s
   const named_client names{own.system, boxes};
   spread_actors(names);
   report_waits(state, [&] {
-    const auto due = clock::now() + std::chrono::seconds{Lead};
-    for (int i = 0; i < Count;) {
-      std::vector<std::future<understudy::expected<void>>> open;
-      while (i < Count && open.size() < 2'000)
-        open.push_back(
-            names.send<tally>("other" + std::to_string(i++), Message{}, due - clock::now()));
-      for (auto& one : open)
-        checked(one.get());
-    }
+    send_to_others<Message>(names, Count, clock::now() + std::chrono::seconds{Lead});
     milliseconds longest{0};
     for (mail::usage left{.waiting = 1}; left.waiting + left.delayed > 0;
          left = checked(boxes.query(mailboxes::get_usage{}).get()))
@@ -346,13 +383,20 @@ void in_rounds(benchmark::internal::Benchmark* of) {
 BENCHMARK_CAPTURE(named_actors, requests, requests)->Arg(1)->Arg(1'024)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, idle_hosts, idle_hosts)->Arg(1)->Arg(1'024)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, leave, leave)->Apply(in_rounds);
-BENCHMARK_CAPTURE(named_actors, kill_follower, kill_node<false>)->Apply(in_rounds);
-BENCHMARK_CAPTURE(named_actors, kill_leader, kill_node<true>)->Apply(in_rounds);
-BENCHMARK_CAPTURE(named_actors, silent_death, silent_death)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, kill_follower, (end_node<false, false>))->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, kill_leader, (end_node<true, false>))->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, silent_follower, (end_node<false, true>))
+    ->Apply(in_rounds)
+    ->Iterations(10);
+BENCHMARK_CAPTURE(named_actors, silent_leader, (end_node<true, true>))
+    ->Apply(in_rounds)
+    ->Iterations(10);
 BENCHMARK_CAPTURE(named_actors, beside_blocking, bystander<tally::hang, 360, 0>)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, beside_timers, bystander<tally::ring, 200'000, 5>)
     ->Apply(in_rounds)
     ->Iterations(3);
+BENCHMARK_CAPTURE(named_actors, beside_pause, beside_pause)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, large_state, large_state)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, idle_names, idle_names)->Iterations(1)->Unit(benchmark::kSecond);
 
 } // namespace named_bench

@@ -51,6 +51,19 @@ jobs:
           init-shell: none
       - run: .ci/run ${{ matrix.stage }}
 
+  # Debian and conda-forge have no CAF 1.x, so this job takes it from vcpkg.
+  caf1:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - run: vcpkg install caf cereal xxhash tl-expected
+      - name: Compile the engine and the README's program without a deprecated call
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes libboost-dev libssl-dev nlohmann-json3-dev
+          g++ -std=c++20 -fsyntax-only -Werror=deprecated-declarations -Iinclude \
+            -isystem "$VCPKG_INSTALLATION_ROOT/installed/x64-linux/include" tests/docs/readme.cpp
+
   # The two commands of the README and the tutorial, with the compilers of newer systems.
   system:
     name: ${{ matrix.image }}

@@ -28,7 +28,7 @@ struct say {
 /// A key is the negated time of a room's last line, and its name. So the newest room comes first.
 using room_list = st::map<std::pair<std::int64_t, std::string>, std::string>;
 
-struct rooms : understudy::as_member<1, st::mailboxes, 4> {};
+struct rooms : understudy::as_member<1, st::mailboxes, 5> {};
 struct lines : understudy::as_member<2, st::topics<say>> {};
 struct active : understudy::as_member<3, room_list, 2> {};
 /// This service was released without a `service_version`. A new service declares one: see

@@ -22,7 +22,7 @@ struct cart {
   int items = 0;
 };
 
-struct carts : understudy::adopted<structures::mailboxes, 4> {};
+struct carts : understudy::adopted<structures::mailboxes, 5> {};
 struct news : understudy::as_member<2, structures::topics<>> {};
 
 struct shop : understudy::combined<shop, carts, news> {

@@ -75,7 +75,7 @@ struct clerk {
 struct marks : as_member<1, counters<>, 2> {};
 struct doors : as_member<2, locks<>, 2> {};
 struct jobs : as_member<3, queue<>, 3> {};
-struct clerks : as_member<4, mailboxes, 4> {};
+struct clerks : as_member<4, mailboxes, 5> {};
 struct news : as_member<5, topics<>> {};
 struct site : combined<site, marks, doors, jobs, clerks, news> {
   struct tick {

@@ -67,7 +67,7 @@ struct journal {
 };
 
 struct lines : as_member<1, journal, 2> {};
-struct clerks : as_member<2, mailboxes, 4> {};
+struct clerks : as_member<2, mailboxes, 5> {};
 struct news : as_member<3, topics<>> {};
 
 struct office : combined<office, lines, clerks, news> {

@@ -55,7 +55,7 @@ struct bell {
 struct marks : as_member<1, counters<>, 2> {};
 struct doors : as_member<2, locks<>, 2> {};
 struct jobs : as_member<3, queue<>, 3> {};
-struct bells : as_member<4, mailboxes, 4> {};
+struct bells : as_member<4, mailboxes, 5> {};
 struct news : as_member<5, topics<>> {};
 struct site : combined<site, marks, doors, jobs, bells, news> {};
 

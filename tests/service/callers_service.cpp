@@ -50,7 +50,7 @@ struct account {
 };
 
 struct jobs : understudy::as_member<1, structures::queue<>, 3> {};
-struct accounts : understudy::as_member<2, structures::mailboxes, 4> {};
+struct accounts : understudy::as_member<2, structures::mailboxes, 5> {};
 struct news : understudy::as_member<3, structures::topics<>> {};
 
 struct bank : understudy::combined<bank, jobs, accounts, news> {

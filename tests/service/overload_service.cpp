@@ -93,7 +93,7 @@ struct seat {
 struct ledger : understudy::as_member<1, books> {};
 struct jobs : understudy::as_member<2, structures::queue<>, 3> {};
 struct leases : understudy::as_member<3, structures::locks<>, 2> {};
-struct actors : understudy::as_member<4, structures::mailboxes, 4> {};
+struct actors : understudy::as_member<4, structures::mailboxes, 5> {};
 struct shop : understudy::combined<shop, ledger, jobs, leases, actors> {};
 
 UNDERSTUDY_MESSAGES_OF(shop_messages, shop, seat)
