@@ -25,6 +25,7 @@ template <class N> sibling_message answer_to(N what, snapshot_stager stage = {})
   snapshot_writer writer{std::move(stage)};
   outbox out;
   writer.on(what, {}, out);
+  std::erase_if(out.notices, [](const auto& one) { return one.template is<node_event>(); });
   REQUIRE(out.notices.size() == 1);
   return std::move(out.notices.front());
 }
@@ -98,6 +99,24 @@ TEST_CASE("a full disk is no failure, and any other is the node's end (D4)") {
   const auto broken = answer_to(stage_snapshot{some_snapshot()},
                                 [](const snapshot&) { return fail(errc::storage_failed, "EIO"); });
   CHECK(broken.get<store_failed>().why == "EIO");
+}
+
+TEST_CASE("the first of consecutive snapshots that have to wait logs the reason") {
+  expected<void> result;
+  snapshot_writer writer{[&](const snapshot&) { return result; }};
+  const auto warning_after = [&](expected<void> next) {
+    result = std::move(next);
+    stage_snapshot job{some_snapshot()};
+    outbox out;
+    writer.on(job, {}, out);
+    const auto* warning = out.notices.front().as<node_event>();
+    return warning ? warning->detail : "";
+  };
+  const auto shortage = fail(errc::storage_full, "Too many open files");
+  CHECK(warning_after(shortage).starts_with("the snapshot has to wait: Too many open files"));
+  CHECK(warning_after(shortage).empty());
+  CHECK(warning_after({}).empty());
+  CHECK_FALSE(warning_after(shortage).empty());
 }
 
 TEST_CASE("a discarded object is destroyed by the writer, and only after its other owners") {

@@ -25,9 +25,9 @@ namespace understudy::storage {
 
 /// An open file, which the destructor closes. Only `read` may run beside other calls.
 ///
-/// Every error is `storage_failed`, or `storage_full` if the disk is full. The text names the file
-/// and the call. A failed `sync` is always `storage_failed`, because data may be lost and a retry
-/// could falsely report success (D4). Do not write to the file after that.
+/// Every error is `storage_failed`, or `storage_full` if space, descriptors or memory have run out.
+/// The text names the file and the call. A failed `sync` is always `storage_failed`, because data
+/// may be lost and a retry could falsely report success (D4). Do not write to the file after that.
 class file {
 public:
   file() = default;

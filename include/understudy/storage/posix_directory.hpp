@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
@@ -28,6 +29,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -39,13 +41,24 @@
 namespace understudy::storage {
 namespace detail {
 
-using understudy::detail::uninterrupted;
+using understudy::detail::is_shortage;
+
+/// Repeats a system call for up to ten seconds while the kernel has no memory for it. The disk then
+/// seems slow. Reads and ballots have no other way to wait. Never pass a sync (D4).
+template <class Call> auto patiently(Call call) {
+  for (int pauses_left = 200;; --pauses_left) {
+    if (const auto result = understudy::detail::uninterrupted(call);
+        result >= 0 || errno != ENOMEM || pauses_left == 0)
+      return result;
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+  }
+}
 
 /// Converts an error of the operating system, with a text such as "write to d/synced: No space left
-/// on device".
+/// on device". A shortage counts as a full disk, because it also passes and loses no data.
 [[nodiscard]] inline tl::unexpected<failure> system_failure(std::string_view call,
                                                             const std::string& file, int number) {
-  const bool full = number == ENOSPC || number == EDQUOT;
+  const bool full = number == ENOSPC || number == EDQUOT || is_shortage(number);
   return fail(full ? errc::storage_full : errc::storage_failed,
               std::string{call} + " " + file + ": " + std::generic_category().message(number));
 }
@@ -99,7 +112,7 @@ public:
 
   expected<std::uint64_t> size() override {
     struct stat found{};
-    if (::fstat(file_.get(), &found) != 0)
+    if (detail::patiently([&] { return ::fstat(file_.get(), &found); }) != 0)
       return refused("read the size of", errno);
     return static_cast<std::uint64_t>(found.st_size);
   }
@@ -107,7 +120,7 @@ public:
   expected<std::size_t> read(std::uint64_t offset, std::span<std::byte> into) override {
     std::size_t done = 0;
     while (done < into.size()) {
-      const auto got = detail::uninterrupted([&] {
+      const auto got = detail::patiently([&] {
         return ::pread(file_.get(), into.data() + done, into.size() - done,
                        static_cast<off_t>(offset + done));
       });
@@ -125,7 +138,7 @@ public:
     if (data.size() <= small_write_max && unwritten_from_ == offset + data.size())
       zero_ahead();
     while (!data.empty()) {
-      const auto put = detail::uninterrupted([&] {
+      const auto put = detail::patiently([&] {
         return ::pwrite(file_.get(), data.data(), data.size(), static_cast<off_t>(offset));
       });
       if (put < 0)
@@ -152,8 +165,7 @@ public:
 
   expected<void> truncate(std::uint64_t size) override {
     unwritten_to_ = 0;
-    if (detail::uninterrupted([&] { return ::ftruncate(file_.get(), static_cast<off_t>(size)); })
-        != 0)
+    if (detail::patiently([&] { return ::ftruncate(file_.get(), static_cast<off_t>(size)); }) != 0)
       return refused("truncate", errno);
     return {};
   }
@@ -350,7 +362,7 @@ public:
 
   expected<void> make_subdirectory(std::string_view name) override {
     const std::string at{name};
-    return done(::mkdirat(directory_.get(), at.c_str(), 0700), "create", at);
+    return done([&] { return ::mkdirat(directory_.get(), at.c_str(), 0700); }, "create", at);
   }
 
   expected<void> rename(std::string_view from, std::string_view to) override {
@@ -358,22 +370,20 @@ public:
     const std::string after{to};
     if (const auto slash = after.find('/'); slash != std::string::npos)
       entered_.insert(after.substr(0, slash));
-    return done(::renameat(directory_.get(), before.c_str(), directory_.get(), after.c_str()),
-                "rename", before);
+    const auto in = directory_.get();
+    return done([&] { return ::renameat(in, before.c_str(), in, after.c_str()); }, "rename",
+                before);
   }
 
   expected<void> remove(std::string_view name) override {
     const std::string at{name};
-    return done(::unlinkat(directory_.get(), at.c_str(), 0), "remove", at);
+    return done([&] { return ::unlinkat(directory_.get(), at.c_str(), 0); }, "remove", at);
   }
 
   expected<void> sync() override {
-    for (const auto& name : entered_) {
-      const descriptor opened{
-          ::openat(directory_.get(), name.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-      if (!opened || ::fsync(opened.get()) != 0)
+    for (const auto& name : entered_)
+      if (!sync_subdirectory(name))
         return detail::sync_failure(of(name), errno);
-    }
     entered_.clear();
     if (::fsync(directory_.get()) != 0)
       return detail::sync_failure(path_, errno);
@@ -389,6 +399,17 @@ private:
 
   [[nodiscard]] std::string of(const std::string& name) const { return path_ + "/" + name; }
 
+  /// Returns true on success, and sets `errno` otherwise. A sync cannot wait for a shortage to
+  /// pass, because the names have changed already. Syncing the whole file system needs no
+  /// descriptor.
+  [[nodiscard]] bool sync_subdirectory(const std::string& name) const {
+    const descriptor opened{
+        ::openat(directory_.get(), name.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    if (opened)
+      return ::fsync(opened.get()) == 0;
+    return detail::is_shortage(errno) && ::syncfs(directory_.get()) == 0;
+  }
+
   expected<std::unique_ptr<file>> made(descriptor opened, std::string_view call,
                                        const std::string& name) const {
     if (!opened)
@@ -396,8 +417,9 @@ private:
     return std::make_unique<posix_file>(std::move(opened), of(name));
   }
 
-  expected<void> done(int result, std::string_view call, const std::string& name) const {
-    if (result != 0)
+  template <class Change>
+  expected<void> done(Change change, std::string_view call, const std::string& name) const {
+    if (detail::patiently(change) != 0)
       return detail::system_failure(call, of(name), errno);
     return {};
   }

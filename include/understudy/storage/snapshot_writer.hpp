@@ -46,6 +46,7 @@ public:
       return out.tell(not_written{"an object that is not a std::exception"});
     }
     auto made = m.draft->finish();
+    warn_once(made, m.head.at.index, out);
     if (made)
       out.tell(snapshot_taken{made->at, made->stamp, made->image, made->digest, made->file});
     else if (!stops_node(made.error(), out))
@@ -54,6 +55,7 @@ public:
 
   void on(stage_snapshot& m, instant, outbox& out) {
     const auto done = stage_ ? stage_(*m.what) : expected<void>{};
+    warn_once(done, m.what->at.index, out);
     if (done || !stops_node(done.error(), out))
       out.tell(snapshot_staged{m.what->key(), done ? errc::none : done.error().code});
   }
@@ -89,6 +91,17 @@ private:
     return {head.at, head.stamp, std::move(image), digest};
   }
 
+  /// Emits a warning for the first of consecutive snapshots that have to wait.
+  template <class T> void warn_once(const expected<T>& written, log_index at, outbox& out) {
+    const bool waits = !written && written.error().code == errc::storage_full;
+    if (!std::exchange(has_warned_, waits) && waits)
+      out.tell(node_event{.what = node_event::kind::snapshot_warning,
+                          .index = at,
+                          .code = errc::storage_full,
+                          .detail = "the snapshot has to wait: " + written.error().detail
+                                    + "; the node keeps its log, and tries again"});
+  }
+
   /// Reports an error that is final, and returns true. A full disk or a closed store is harmless.
   static bool stops_node(const failure& why, outbox& out) {
     if (why.code == errc::storage_full || why.code == errc::stopped)
@@ -100,6 +113,7 @@ private:
   snapshot_stager stage_;
   storage::chunk_receiver receiver_;
   std::vector<std::shared_ptr<const void>> discarded_; ///< other components still own them
+  bool has_warned_ = false;
 };
 
 } // namespace understudy

@@ -133,9 +133,12 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
   const auto copies = read_ballots(in);
   const auto newest = newest_of(copies);
   if (!newest) {
-    // A file that the system refuses to read, as for its permissions, is not damaged.
+    // A file that the system refuses to read, as for its permissions or in a shortage, is not
+    // damaged.
     for (std::size_t i = 0; i < copies.size(); ++i)
-      if (files->ballots[i] && !copies[i] && copies[i].error().code == errc::storage_failed)
+      if (files->ballots[i] && !copies[i]
+          && (copies[i].error().code == errc::storage_failed
+              || copies[i].error().code == errc::storage_full))
         return tl::unexpected<failure>{copies[i].error()};
     return tl::unexpected<failure>{newest.error()};
   }

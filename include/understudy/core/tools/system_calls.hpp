@@ -21,6 +21,12 @@ template <class Call> auto uninterrupted(Call call) {
       return result;
 }
 
+/// Returns true if the error `number` reports a lack of descriptors or of the kernel's memory. The
+/// call can succeed later.
+[[nodiscard]] constexpr bool is_shortage(int number) {
+  return number == EMFILE || number == ENFILE || number == ENOMEM || number == ENOBUFS;
+}
+
 /// Writes to a pipe, and raises no SIGPIPE if its reader has gone.
 [[nodiscard]] inline ::ssize_t write_to_pipe(int to, std::string_view data) {
   ::sigset_t broken{};
