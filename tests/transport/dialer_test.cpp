@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "support/no_descriptors.hpp"
 #include <arpa/inet.h>
 #include <unistd.h>
 
@@ -72,6 +73,17 @@ TEST_CASE("a name has its addresses, and one that nobody has has none") {
   CHECK(look_up("127.0.0.1") == std::vector<std::string>{"127.0.0.1"});
   const auto none = look_up("no-such-host.invalid");
   CHECK((!none || none->empty())); // the look-up fails without a resolver
+}
+
+TEST_CASE("without a free descriptor, a name keeps its addresses and a node does not count as ended"
+          * doctest::skip(test_support::no_descriptors::misleads_sanitizer)) {
+  const test_support::no_descriptors shortage;
+  CHECK(look_up("localhost") != std::vector<std::string>{});
+  for (const auto* host : {"localhost", "127.0.0.1"}) {
+    const auto made = dial(host, 1, 5s);
+    CHECK(made.is_shortage);
+    CHECK_FALSE(made.refused);
+  }
 }
 
 TEST_CASE("an attempt that nobody answers ends when its time is up, or it is cancelled") {

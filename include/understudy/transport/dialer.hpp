@@ -9,6 +9,7 @@
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/transport/blocking_call.hpp>
 
 #include <netdb.h>
@@ -36,6 +37,7 @@ struct dial_result {
   descriptor socket = descriptor{}; ///< none: the attempt failed
   bool refused = false;             ///< the host is reachable, but the port is closed
   std::string why = {};
+  bool is_shortage = false; ///< this process had no descriptor or memory for the attempt
 };
 
 namespace detail {
@@ -48,7 +50,8 @@ struct resolved {
   address_list all{nullptr, ::freeaddrinfo};
 };
 
-/// Resolves `host` for TCP. Gives up with `EAI_AGAIN` once `*cancelled` is true.
+/// Resolves `host` for TCP. Gives up with `EAI_AGAIN` once `*cancelled` is true. Fails with
+/// `EAI_MEMORY` in any shortage.
 [[nodiscard]] inline resolved resolve(const std::string& host, std::uint16_t port, int flags,
                                       const std::atomic<bool>* cancelled) {
   const auto ask = [host, service = std::to_string(port), flags] {
@@ -56,8 +59,11 @@ struct resolved {
     hints.ai_socktype = SOCK_STREAM;
     hints.ai_flags = flags | AI_NUMERICSERV;
     addrinfo* found = nullptr;
+    errno = 0;
     const int problem = ::getaddrinfo(host.c_str(), service.c_str(), &hints, &found);
-    return resolved{problem, {found, ::freeaddrinfo}};
+    // If glibc cannot open its configuration, it reports that the name does not exist.
+    return resolved{problem != 0 && is_shortage(errno) ? EAI_MEMORY : problem,
+                    {found, ::freeaddrinfo}};
   };
   return unless_cancelled(cancelled, ask).value_or(resolved{});
 }
@@ -94,7 +100,9 @@ struct resolved {
   if (problem == EINPROGRESS || problem == EINTR)
     problem = finish_connecting(socket.get(), deadline, cancelled);
   if (problem != 0)
-    return {.refused = problem == ECONNREFUSED, .why = std::generic_category().message(problem)};
+    return {.refused = problem == ECONNREFUSED,
+            .why = std::generic_category().message(problem),
+            .is_shortage = is_shortage(problem)};
   const int on = 1; // sends each message without waiting for the next
   static_cast<void>(::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on));
   return {.socket = std::move(socket)};
@@ -132,6 +140,8 @@ look_up(const std::string& host, const std::atomic<bool>* cancelled = nullptr) {
   auto place = detail::resolve(host, port, AI_NUMERICHOST, nullptr); // needs no resolver
   if (place.problem != 0)
     place = detail::resolve(host, port, 0, cancelled);
+  if (place.problem == EAI_MEMORY)
+    return {.why = "no file descriptor or memory is free to resolve the name", .is_shortage = true};
   if (place.problem != 0)
     return {.why = ::gai_strerror(place.problem)};
   const auto* found = place.all.get();

@@ -34,6 +34,7 @@
 #include <understudy/transport/event_loop.hpp>
 #include <understudy/transport/exchange_messages.hpp>
 #include <understudy/transport/link.hpp>
+#include <understudy/transport/pausing_doorman.hpp>
 #include <understudy/transport/read_size.hpp>
 #include <understudy/transport/seed_name.hpp>
 #include <understudy/transport/socket_table.hpp>
@@ -42,6 +43,7 @@
 #include <caf/io/system_messages.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <iterator>
@@ -50,6 +52,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -59,7 +62,7 @@ namespace understudy {
 /// The components and options of an exchange.
 struct exchange_parts {
   protocol::switchboard switchboard;
-  caf::io::doorman_ptr doorman = nullptr; ///< none: this process accepts no connections
+  caf::intrusive_ptr<detail::pausing_doorman> doorman = nullptr; ///< none: it only dials
   interval dial_limit{0};
   interval stall_max{0};      ///< see `connection_options`
   interval poll_limit{0};     ///< see `tcp_options`
@@ -103,6 +106,8 @@ private:
 
   /// Frames up to this size wait for the other frames in the mailbox, and share a write.
   static constexpr std::size_t small_frame_max = 4'096;
+  /// Minimum time between two log lines about a shortage.
+  static constexpr interval shortage_pause = std::chrono::seconds{10};
 
   [[nodiscard]] instant now() const { return self_->clock().now(); }
   [[nodiscard]] bool is_deaf() const {
@@ -140,8 +145,12 @@ private:
             status.refused_renewals = {"node"};
         };
       });
-    if (parts_.doorman)
-      self_->add_doorman(std::exchange(parts_.doorman, nullptr));
+    if (const auto doorman = std::exchange(parts_.doorman, nullptr)) {
+      doorman->on_pause = [this](int why) {
+        log_shortage("cannot accept connections: " + std::generic_category().message(why));
+      };
+      self_->add_doorman(caf::io::doorman_ptr{doorman});
+    }
     use([&](auto& switchboard, outbox&) { switchboard.begin(parts_.voters, now()); });
   }
 
@@ -226,6 +235,8 @@ private:
   void take(const dial_ended& m) {
     learn_cluster();
     auto& result = *m.result;
+    if (result.is_shortage)
+      log_shortage("cannot connect to " + protocol::host_and_port(m.where) + ": " + result.why);
     if (!result.socket)
       return use([&](auto& switchboard, outbox& out) {
         switchboard.unreachable(m.where, result.refused, now(), out);
@@ -311,17 +322,27 @@ private:
       sockets_.change(a.to, a.on ? socket_change::read : socket_change::halt);
     for (const auto id : out.close)
       sockets_.change(id, socket_change::close);
-    if (shared_->closed) // this node drops all data, so every peer seems silent
-      out.complaints.clear();
-    for (const auto& text : out.complaints) {
-      const auto own = shared_->board.read();
-      post_log(origin_of(*self_), table_ ? table_->supervisor : nullptr, parts_.log,
-               parts_.logs_name ? log_prefix(name_among(own.members, own.id, own.name)) + text
-                                : text);
-    }
+    for (const auto& text : out.complaints)
+      log(text);
     if (out.disowned && table_)
       post(origin_of(*self_), table_->supervisor, supervisor_control{node_disowned{*out.disowned}});
     set_alarm(out.wake_at);
+  }
+
+  void log(const std::string& text) {
+    if (shared_->closed) // this node drops all data, so every peer seems silent
+      return;
+    const auto own = shared_->board.read();
+    post_log(origin_of(*self_), table_ ? table_->supervisor : nullptr, parts_.log,
+             parts_.logs_name ? log_prefix(name_among(own.members, own.id, own.name)) + text
+                              : text);
+  }
+
+  void log_shortage(const std::string& text) {
+    if (is_deaf() || now() < log_shortage_at_)
+      return;
+    log_shortage_at_ = now() + shortage_pause;
+    log(text + "; it keeps trying");
   }
 
   void meet(const protocol::endpoint& where, member_id who) {
@@ -387,6 +408,7 @@ private:
   std::map<member_id, any_actor> guests_; ///< the link for replies to each peer
   std::map<member_id, member_id> names_;  ///< see `exchange_parts::knows_by_seed`
   std::optional<instant> alarm_;
+  instant log_shortage_at_ = {};
   bool in_batch_ = false; ///< a `batch_over` is in the mailbox
 };
 

@@ -15,11 +15,11 @@
 #include <understudy/transport/event_loop.hpp>
 #include <understudy/transport/exchange.hpp>
 #include <understudy/transport/link.hpp>
+#include <understudy/transport/pausing_doorman.hpp>
 #include <understudy/transport/tcp_network.hpp>
 #include <understudy/transport/tcp_setup.hpp>
 
 #include <caf/io/broker.hpp>
-#include <caf/io/doorman.hpp>
 #include <caf/io/middleman.hpp>
 #include <caf/io/network/multiplexer.hpp>
 
@@ -31,13 +31,13 @@ namespace understudy {
 
 namespace detail {
 
-[[nodiscard]] inline expected<caf::io::doorman_ptr> listen_at(event_loop& loop,
-                                                              const protocol::endpoint& where) {
-  auto made = loop.new_tcp_doorman(where.port, where.host.c_str(), true);
+[[nodiscard]] inline expected<caf::intrusive_ptr<pausing_doorman>>
+listen_at(event_loop& loop, const protocol::endpoint& where) {
+  const auto made = caf::io::network::new_tcp_acceptor_impl(where.port, where.host.c_str(), true);
   if (!made)
     return fail(errc::invalid_option, "listen: cannot listen on " + protocol::host_and_port(where)
                                           + ": " + caf::to_string(made.error()));
-  return std::move(*made);
+  return caf::make_counted<pausing_doorman>(loop, *made);
 }
 
 /// Checks that the certificates suit the node, and follows their files while the result exists.
@@ -81,7 +81,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
   auto& loop = event_loop::of(system);
-  caf::io::doorman_ptr doorman;
+  caf::intrusive_ptr<pausing_doorman> doorman;
   if (!wish.is_client) {
     auto made = listen_at(loop, places->listen);
     if (!made)
