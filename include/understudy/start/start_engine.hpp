@@ -17,6 +17,7 @@
 #include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/start.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/core/tools/file_budget.hpp>
 #include <understudy/core/tools/system_calls.hpp>
 #include <understudy/forwarding/client.hpp>
 #include <understudy/forwarding/forwarder.hpp>
@@ -35,12 +36,14 @@
 #include <understudy/timing/profiles.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <iterator>
 #include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -229,6 +232,30 @@ options_to_enter(node_options o, const enter_again& what, member_id id) {
   return o;
 }
 
+/// Returns true once the next incarnation can open its files, or false if the node ends first. A
+/// start that fails is final. `before` is the last status of the previous incarnation.
+[[nodiscard]] inline bool await_files(const node_options& o, const node_status& before,
+                                      const incarnations& lives) {
+  constexpr std::size_t files_needed = 16; // for the store and the port
+  if (!lacks_files(files_needed))
+    return true;
+  const node_event event{
+      .what = node_event::kind::enter_failed,
+      .who = before.id,
+      .code = errc::overloaded,
+      .detail
+      = "the node waits to enter again, because the process has too few free file descriptors",
+      .who_name = before.name,
+      .node_name = before.name};
+  if (o.log)
+    o.log(log_prefix(before.name) + event.detail);
+  if (o.on_event)
+    o.on_event(event);
+  while (!lives.is_ending() && lacks_files(files_needed))
+    std::this_thread::sleep_for(std::chrono::milliseconds{100});
+  return !lives.is_ending();
+}
+
 /// Returns the function that starts the later incarnations of a node, or reports why it cannot.
 [[nodiscard]] inline incarnations::starter
 starter_for(caf::actor_system& system, node_options options, const hosted_machine& first) {
@@ -237,6 +264,8 @@ starter_for(caf::actor_system& system, node_options options, const hosted_machin
           handlers = first.handlers, spawn = first.spawn_keeper, checks = first.checks](
              const enter_again& what, incarnations& lives) -> std::shared_ptr<const node_body> {
     const auto before = lives.board()->read();
+    if (!await_files(options, before, lives))
+      return nullptr;
     if (what.restore)
       lives.board()->update([](status_notes& notes) {
         notes.obstacle = {errc::no_leader, "this node is restoring the backup"};

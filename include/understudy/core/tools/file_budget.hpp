@@ -7,10 +7,16 @@
 /// The kernel gives each new file the lowest free number. So the number of an accepted socket
 /// counts all other files, including those of the application and sockets that wait to be closed.
 
+#include <understudy/core/descriptor.hpp>
+#include <understudy/core/tools/system_calls.hpp>
+
+#include <fcntl.h>
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstddef>
+#include <vector>
 
 namespace understudy::detail {
 
@@ -18,6 +24,16 @@ namespace understudy::detail {
 [[nodiscard]] inline std::size_t files_max() {
   ::rlimit found{};
   return ::getrlimit(RLIMIT_NOFILE, &found) == 0 ? static_cast<std::size_t>(found.rlim_cur) : 1'024;
+}
+
+/// Returns true if a shortage keeps the process from opening `count` more files now.
+[[nodiscard]] inline bool lacks_files(std::size_t count) {
+  std::vector<descriptor> trial;
+  trial.reserve(count);
+  while (trial.size() < count)
+    if (!trial.emplace_back(::open("/dev/null", O_RDONLY | O_CLOEXEC)))
+      return is_shortage(errno);
+  return false;
 }
 
 struct file_budget {
