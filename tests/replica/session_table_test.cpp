@@ -271,6 +271,22 @@ TEST_CASE("no open session is dropped to free space") {
   CHECK(d.run(request({6}, 1)));
 }
 
+TEST_CASE("from protocol version 11 on, a member opens a session beyond the limit") {
+  auto roster = roster_of({1}, {.sessions_max = 1});
+  roster.protocol_version = 10;
+  session_table table;
+  table.follow(roster, {});
+  CHECK(code_of(table.open_or_resume({.session = {1}}, {5}, {})) == errc::rejected);
+  roster.protocol_version = 11;
+  table.follow(roster, {});
+  CHECK(code_of(table.open({6}, {})) == errc::too_many_sessions);
+  CHECK(code_of(table.open_or_resume({.session = {2}}, {7}, {})) == errc::too_many_sessions);
+  CHECK(table.open_or_resume({.session = {1}}, {8}, {}) == wire::encode(session_id{8}));
+  CHECK(table.take_ended().empty()); // the request may be a late one of the previous process
+  CHECK(table.open_or_resume({{1}, {8}}, {9}, {}));
+  CHECK(table.take_ended() == std::vector<session_id>{{1}});
+}
+
 TEST_CASE("of closed sessions no more are kept than may be open; the oldest goes first") {
   driver d;
   d.table.follow(roster_of({1}, {.sessions_max = 3}), {});

@@ -77,6 +77,9 @@ struct expire_sessions {
 
 /// Makes the portable session `successor` the session of a member that has restarted, and closes
 /// the member's previous session. Needs `resumed_sessions_since` (core/protocol_version.hpp).
+///
+/// Without a successor, it opens one as `open_session` does, but regardless of `sessions_max`. That
+/// needs `member_sessions_since`.
 struct resume_session {
   session_id session = {}; ///< the member's first session, which its enter entry opened
   session_id successor = {};

@@ -17,7 +17,7 @@
 namespace understudy {
 
 /// The newest protocol version that this release knows.
-inline constexpr std::uint32_t protocol_newest = 10;
+inline constexpr std::uint32_t protocol_newest = 11;
 
 /// The first version that a configuration can name, and whose leaders take `use_protocol_version`.
 inline constexpr std::uint32_t protocol_in_use_since = 6;
@@ -55,6 +55,8 @@ inline constexpr std::uint32_t quick_seats_since = 10;
 /// The first version whose members vote on a layout without its queries, and declare their
 /// commands.
 inline constexpr std::uint32_t command_counts_since = 10;
+/// The first version in which a member opens its session even if `sessions_max` is reached.
+inline constexpr std::uint32_t member_sessions_since = 11;
 } // namespace detail
 
 /// The first version with `stop_report` and `silence_report`. Other members need not know it.

@@ -176,6 +176,9 @@ public:
     settle_gaps(now);
   }
 
+  /// Lets the sessions of this component pass `sessions_max`, as `own_session` describes.
+  void open_as_member(session_id first) { session_.open_as_member(first); }
+
   /// Requests a portable session if commands are waiting for a session.
   void want_session(instant now) {
     if (auto asked = flow_.has_own() ? session_.opening() : std::nullopt)
@@ -474,7 +477,7 @@ private:
   /// for a lost `open_session`, and its copy is small, so it has a lower limit.
   [[nodiscard]] interval attempt_time(const call& c, instant now) const {
     using namespace detail::factors;
-    const auto most = attempt_max() / (std::holds_alternative<open_session>(c.body) ? 2 : 1);
+    const auto most = attempt_max() / (detail::opens_session(c.body) ? 2 : 1);
     return std::max({first_attempt_ * (1 << std::min(c.attempts, doublings_max)),
                      std::min(slowest_margin * progress_.slowest(now), most),
                      byte_time * static_cast<std::int64_t>(c.weight_bytes)});
@@ -526,8 +529,7 @@ private:
 
   /// Returns true if new commands wait while `c` is repeated.
   [[nodiscard]] static bool blocks_commands(const call& c) {
-    return c.from.is_own()
-           || (c.from.is_internal() && std::holds_alternative<open_session>(c.body));
+    return c.from.is_own() || (c.from.is_internal() && detail::opens_session(c.body));
   }
 
   void note_retry(const call& c, const failure& why, instant now) {

@@ -475,6 +475,9 @@ private:
 
   void follow_roster(const placed_configuration& committed) {
     const auto news = membership_.update(committed);
+    const bool passes_limit
+        = committed.content && committed.content->protocol_version >= detail::member_sessions_since;
+    calls_.open_as_member(passes_limit ? membership_.session() : session_id{});
     if (news.session_open)
       calls_.window().opened(membership_.session());
     if (news.seated)

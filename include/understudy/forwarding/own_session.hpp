@@ -17,6 +17,12 @@
 
 namespace understudy::detail {
 
+/// Returns true if the reply to `body` has the id of a new session as its index.
+[[nodiscard]] inline bool opens_session(const request_body& body) {
+  const auto* resume = std::get_if<resume_session>(&body);
+  return resume ? !resume->successor : std::holds_alternative<open_session>(body);
+}
+
 /// The owner sends each request that it gets here, and passes its result to `end`.
 class own_session {
 public:
@@ -30,11 +36,15 @@ public:
 
   [[nodiscard]] std::size_t gaps_open() const { return gaps_open_; }
 
+  /// Opens later sessions as the member whose first session is `first`, regardless of
+  /// `sessions_max`. The cluster must use `member_sessions_since`. None: opens them as a caller.
+  void open_as_member(session_id first) { member_ = first; }
+
   /// Returns the request that opens a session, unless there is one or a request is open.
   [[nodiscard]] std::optional<request_body> opening() {
     if (numbers.open() || std::exchange(asks_, true))
       return std::nullopt;
-    return open_session{};
+    return opener();
   }
 
   /// Returns the next step to make the session that of the member whose first session is `first`,
@@ -49,7 +59,7 @@ public:
     asks_ = true;
     resuming_ = current;
     resume_again_ = now + resume_pause;
-    return {current ? request_body{resume_session{first, current}} : open_session{}, std::nullopt};
+    return {current ? request_body{resume_session{first, current}} : opener(), std::nullopt};
   }
 
   /// Returns the requests that let the log decide the numbers in doubt, unless earlier ones are
@@ -70,12 +80,14 @@ public:
       return {};
     }
     asks_ = false;
+    if (opens_session(asked))
+      return {.fails_waiting = end_opening(result)};
     if (const auto* resume = std::get_if<resume_session>(&asked)) {
       if (code == errc::none || code == errc::rejected) // a rejected session stays portable
         resumed_ = resume->successor;
       return {.lost = code == errc::session_unknown ? resume->successor : session_id{}};
     }
-    return {.fails_waiting = std::holds_alternative<open_session>(asked) && end_opening(result)};
+    return {};
   }
 
   /// Takes a command whose caller has its result.
@@ -96,6 +108,10 @@ private:
   /// Minimum time between two equal steps of `resuming`, each of which may append an entry.
   static constexpr interval resume_pause = std::chrono::seconds{1};
 
+  [[nodiscard]] request_body opener() const {
+    return member_ ? request_body{resume_session{.session = member_}} : open_session{};
+  }
+
   /// Only these codes prove that no late copy can still be applied.
   void end_settling(const settle& gap, errc code) {
     --gaps_open_;
@@ -115,7 +131,8 @@ private:
            || result.error().code == errc::machine_stopped;
   }
 
-  bool asks_ = false; ///< a request of `opening` or `resuming` is open
+  session_id member_ = {}; ///< see `open_as_member`
+  bool asks_ = false;      ///< a request of `opening` or `resuming` is open
   std::size_t gaps_open_ = 0;
   /// The newest closed command that may have been applied.
   std::pair<session_id, request_number> last_effect_ = {};

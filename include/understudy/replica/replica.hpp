@@ -404,7 +404,7 @@ private:
   }
 
   expected<bytes> carry_out(const resume_session& r, const entry& e, outbox&) {
-    return sessions_.resume(r, e.stamp);
+    return sessions_.open_or_resume(r, e.index, e.stamp);
   }
 
   expected<bytes> carry_out(const keep_session& k, const entry& e, outbox&) {

@@ -15,6 +15,7 @@
 ///
 /// A node that restarts does not know which numbers it has used. So it opens a portable session,
 /// and makes that its own with `resume_session`. A member always has exactly one open session.
+/// The limit `sessions_max` binds only callers, because leaked sessions must not stop a node.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
@@ -139,9 +140,19 @@ public:
   /// Opens the portable session `id`.
   [[nodiscard]] expected<bytes> open(session_id id, log_time stamp) {
     if (open_count() >= rules_.sessions_max)
-      return fail(errc::too_many_sessions);
-    insert(id, session_record::kind::portable, stamp);
-    return wire::encode(id);
+      return fail(errc::too_many_sessions, "the cluster has reached sessions_max ("
+                                               + std::to_string(rules_.sessions_max)
+                                               + "): close sessions, or raise that setting");
+    return open_anyhow(id, stamp);
+  }
+
+  /// Applies the entry `resume_session` whose index is `at`.
+  [[nodiscard]] expected<bytes> open_or_resume(const resume_session& asked, log_index at,
+                                               log_time stamp) {
+    if (asked.successor || protocol_ < detail::member_sessions_since)
+      return resume(asked, stamp);
+    const session_id id{at.value};
+    return members_.contains(asked.session) ? open_anyhow(id, stamp) : open(id, stamp);
   }
 
   /// Restarts the idle time of a portable session, and sets its own expiry. Idempotent.
@@ -326,6 +337,11 @@ public:
   }
 
 private:
+  [[nodiscard]] bytes open_anyhow(session_id id, log_time stamp) {
+    insert(id, session_record::kind::portable, stamp);
+    return wire::encode(id);
+  }
+
   void serialize_session(auto& archive, auto& s) const {
     archive(s);
     if (protocol_ >= reply_indexes_since)
