@@ -147,6 +147,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses its new {{ $labels.use }} certificate. Read its log, and correct the files before a restart."
 
+      - alert: UnderstudyManySessions
+        expr: max by (job) (understudy_sessions / (understudy_sessions_max > 0)) > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} uses {{ humanizePercentage $value }} of its sessions. Find the caller that leaks them, or raise sessions_max."
+
       - alert: UnderstudyFailedJobs
         expr: max by (job, member) (understudy_structure_used{resource="failed_jobs"}) > 0
         for: 15m

@@ -97,6 +97,7 @@ TEST_CASE("released metrics keep their names and labels") {
                                  "understudy_reconciled_total{result}",
                                  "understudy_sent_bytes_total",
                                  "understudy_sessions",
+                                 "understudy_sessions_max",
                                  "understudy_table_bytes",
                                  "understudy_table_bytes_max",
                                  "understudy_table_keys",

@@ -318,6 +318,22 @@ tests:
               summary: The disk of a is full. Free some space.
       - {alertname: UnderstudyDiskFull, eval_time: 3m, exp_alerts: []}
 
+  - name: sessions fire before their limit, and a node that has not entered does not count
+    interval: 1m
+    input_series:
+      - {series: 'understudy_sessions{job="understudy",instance="a"}', values: 80 80 90 90}
+      - {series: 'understudy_sessions_max{job="understudy",instance="a"}', values: 100x3}
+      - {series: 'understudy_sessions{job="understudy",instance="b"}', values: 1x3}
+      - {series: 'understudy_sessions_max{job="understudy",instance="b"}', values: 0x3}
+    alert_rule_test:
+      - {alertname: UnderstudyManySessions, eval_time: 2m, exp_alerts: []}
+      - alertname: UnderstudyManySessions
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: understudy uses 90% of its sessions. Find the caller that leaks them, or raise sessions_max.
+
   - name: lost files fire at once
     interval: 1m
     input_series:

@@ -120,6 +120,7 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"members", std::move(members)},
       {"source", detail::as_text(s.source)},
       {"sessions", s.sessions},
+      {"sessions_max", s.cluster ? s.rules.sessions_max : 0},
       {"open_calls", s.open_calls},
       {"retries", s.retries}};
 }

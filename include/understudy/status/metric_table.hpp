@@ -251,6 +251,9 @@ struct table {
        }},
       {"understudy_sessions", gauge, "sessions", "open sessions in the whole cluster",
        [](status s) -> samples { return s.sessions; }},
+      {"understudy_sessions_max", gauge, "sessions",
+       "the cluster's setting sessions_max; 0 until this node has entered",
+       [](status s) -> samples { return s.cluster ? s.rules.sessions_max : 0; }},
 
       {"understudy_calls_total", counter, "calls",
        "calls of the application and of clients, without watchers",

@@ -39,6 +39,16 @@ namespace detail {
   return is_true(view.own, "disk_full") ? "its disk is full" : text_in(view.report, "problem");
 }
 
+/// Returns a line if over 80 % of `sessions_max` are open. Older nodes do not report the limit.
+[[nodiscard]] inline std::string session_weakness(const nlohmann::json& status) {
+  const auto open = number_in(status, "sessions");
+  const auto limit = number_in(status, "sessions_max");
+  if (limit == 0 || 5 * open <= 4 * limit)
+    return {};
+  return "sessions: " + std::to_string(open) + " are open, and sessions_max is "
+         + std::to_string(limit) + "; find the caller that leaks them, or raise the setting\n";
+}
+
 } // namespace detail
 
 /// `all` has the statuses of the nodes that have replied. A leader counts only while a majority of
@@ -67,6 +77,7 @@ namespace detail {
   for (const auto& status : all)
     if (text_in(status, "cluster") != text_in(best, "cluster"))
       weaknesses += called(status) + ": is not in this cluster\n";
+  weaknesses += detail::session_weakness(best);
   const auto count = std::to_string(replying) + " of " + std::to_string(voters.size())
                      + " voters reply\n" + weaknesses;
   if (leader.empty() || 2 * replying <= voters.size())

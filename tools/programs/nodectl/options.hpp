@@ -123,7 +123,8 @@ EXIT STATUS
   3   No node replied, or the outcome is unknown. Admin requests can be repeated safely,
       except for call and send.
   4   The key, actor or message does not exist, or --if-revision does not hold.
-  5   For health: the cluster has a leader, but a member is silent or not ready.
+  5   For health: the cluster has a leader, but a member is silent or not ready, or
+      over 80 % of the sessions are open.
   6   For health: the cluster has no leader.
 
 docs/README.md is the complete manual.
