@@ -58,4 +58,15 @@ TEST_CASE("a setting without a flag may differ from the cluster's, unless the pr
   CHECK(b.events(3, node_event::kind::settings_differ, errc::settings_differ) == 1);
 }
 
+TEST_CASE("a program's own default may differ from the cluster's setting") {
+  bench b;
+  b.start(bench::founder(1));
+  auto o = bench::options(2, {1});
+  o.rules.command_bytes_max = o.default_rules.command_bytes_max = 4 << 20;
+  b.start(o);
+  b.run(1s);
+  REQUIRE(b.state(2) == membership::member);
+  CHECK(b.events(2, node_event::kind::settings_differ, errc::settings_differ) == 0);
+}
+
 } // namespace settings_watch_test

@@ -95,6 +95,9 @@ struct monitor_options {
   /// Internal: returns the drafts of the kinds that this node has hosted; may be empty.
   std::function<std::vector<std::uint64_t>()> kind_drafts = {};
   detail::silence_encoder encode_silence = nullptr; ///< Internal: as in `machine_kind`
+  /// Internal: the program's defaults of `rules`. Another value in the cluster causes no
+  /// `settings_differ` for them, unless the setting has a flag.
+  settings default_rules = {};
 };
 
 /// Maximum number of seeds.

@@ -30,7 +30,7 @@ public:
     auto own = options_->rules;
     // Only the numbers of voters have flags. Another setting counts if the program has chosen it.
     settings::for_each_row([&](int, const char*, auto field, auto...) {
-      if (own.*field == settings{}.*field)
+      if (own.*field == options_->default_rules.*field)
         own.*field = rules.*field;
     });
     own.max_voters = options_->rules.max_voters;

@@ -35,6 +35,7 @@ EXAMPLES
   understudy::service_options made;
   made.node.name = host_name();
   made.node.rules.command_bytes_max = key_value::command_bytes_max;
+  made.node.monitor.default_rules = made.node.rules;
   made.node.watch_reserve_bytes = watch_backlog_bytes;
   made.tcp.listen.clear();
   made.admin.probes = "127.0.0.1:8080";
