@@ -77,7 +77,7 @@ if(TARGET node)
   set(scripts backup bad_requests keys operate)
   if(NOT UNDERSTUDY_SANITIZE)
     list(APPEND scripts
-      contact large recover remote_admin restore_together scripts stays_away survives)
+      contact large recover remote_admin restore_together scripts shortages stays_away survives)
     foreach(case IN ITEMS reloads keeps restores)
       understudy_test(node_program.protected.${case}
         "${folder}/protected" $<TARGET_FILE:node> ${case})
