@@ -26,8 +26,8 @@ struct carts : understudy::adopted<structures::mailboxes, 5> {};
 struct news : understudy::as_member<2, structures::topics<>> {};
 
 struct shop : understudy::combined<shop, carts, news> {
-  using versions = understudy::service_version<5, understudy::one_version_from<5>,
-                                               understudy::adds_member<5, news>>;
+  using versions = understudy::service_version<6, understudy::one_version_from<6>,
+                                               understudy::adds_member<6, news>>;
 };
 
 UNDERSTUDY_MESSAGES_OF(shop_messages, shop, cart)

@@ -186,7 +186,7 @@ struct table {
          return std::ranges::count_if(s.members, &member_status::pinned);
        }},
       {"understudy_voters_max", gauge, "nodes",
-       "the cluster's setting max_voters; 0 until this node has entered",
+       "the cluster's setting max_voters; 0 until this node joins",
        [](status s) -> samples { return s.cluster ? s.rules.max_voters : 0; }},
       {"understudy_voters_in_contact", gauge, "nodes",
        "voters that replied recently, including the leader; only on the leader", voters_in_contact},
@@ -252,7 +252,7 @@ struct table {
       {"understudy_sessions", gauge, "sessions", "open sessions in the whole cluster",
        [](status s) -> samples { return s.sessions; }},
       {"understudy_sessions_max", gauge, "sessions",
-       "the cluster's setting sessions_max; 0 until this node has entered",
+       "the cluster's setting sessions_max; 0 until this node joins",
        [](status s) -> samples { return s.cluster ? s.rules.sessions_max : 0; }},
 
       {"understudy_calls_total", counter, "calls",
