@@ -16,8 +16,10 @@
 
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 
 namespace understudy {
 
@@ -162,6 +164,15 @@ inline constexpr kind_outline outline_of_kind{
     list_kind<K>, since_of<K>,
     std::max({version_of<K>, since_of<K>, list_traits<typename K::messages>::newest()}),
     list_traits<typename K::messages>::size};
+
+/// Returns the stored bytes of a kind's state, and the oldest version that holds it.
+template <class K> [[nodiscard]] std::pair<bytes, std::uint32_t> encode_kind_state(const K& state) {
+  wire::output_archive first;
+  first.select({1});
+  first(state);
+  const std::uint32_t version = first.skipped_fields() ? wire::oldest_version_for(state) : 1;
+  return {version == 1 ? first.take() : wire::encode_layered(state, {version}), version};
+}
 
 /// The `state_answerer` of the kind `K`. Exceptions of the kind's code propagate. Equal replies get
 /// equal bytes, because callers compare their tags.

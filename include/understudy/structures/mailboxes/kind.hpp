@@ -79,11 +79,8 @@ template <actor_kind K> [[nodiscard]] address address_of(std::string_view name) 
 
 /// Encodes a state in the oldest version that holds it. Older clients can read its older fields.
 template <actor_kind K> [[nodiscard]] payload encode_state(const K& state) {
-  wire::output_archive first;
-  first.select({1});
-  first(state);
-  const auto version = first.skipped_fields() ? wire::oldest_version_for(state) : 1;
-  return {version == 1 ? first.take() : wire::encode_layered(state, {version}), version};
+  auto [data, version] = understudy::detail::encode_kind_state(state);
+  return {std::move(data), version};
 }
 
 /// Returns the initial state for a name without a stored state.
