@@ -410,7 +410,7 @@ mailboxes::query(const mail::list_void_results& q) const {
   mail::list_void_results::reply found;
   const auto& all = all_.void_results;
   for (auto i = all.upper_bound({q.after, {UINT64_MAX}}); i != all.end(); ++i)
-    found.items.push_back({i->first.first, i->first.second, i->second});
+    found.items.push_back(i->second);
   return found;
 }
 

@@ -69,7 +69,7 @@ template <class = void> struct lazy_mail_store {
 
   std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
   /// See `mail::list_void_results`. No snapshot has them, so no command may depend on them.
-  cow_map<std::pair<log_index, mail::turn_number>, std::string> void_results;
+  cow_map<std::pair<log_index, mail::turn_number>, mail::list_void_results::item> void_results;
 
   void use_format(std::uint32_t next) {
     format = next;
@@ -226,9 +226,12 @@ template <class = void> struct lazy_mail_store {
     return mail::verdict::set_aside;
   }
 
-  void note_void(mail::turn_number turn, std::string why, const applied_at& at) {
+  void note_void(mail::turn_number turn, std::string why, const applied_at& at,
+                 mail::address name = {}) {
     constexpr std::size_t kept_max = 8'192;
-    void_results.insert_or_assign({at.index, turn}, std::move(why));
+    void_results.insert_or_assign(
+        {at.index, turn},
+        mail::list_void_results::item{at.index, turn, std::move(why), std::move(name)});
     if (void_results.size() > kept_max)
       void_results.erase(void_results.begin());
   }

@@ -193,13 +193,18 @@ struct list_largest {
 /// Internal: returns the results in the entries after `after` that have had no effect, although
 /// their handlers succeeded. A replica knows the newest that it has applied since its last start
 /// or installed snapshot, so the replies of two replicas can differ.
+///
+/// An item without a turn concerns an operator's command in that entry.
 struct list_void_results {
   static constexpr structure_version since{5};
   struct item {
     log_index index = {};
     turn_number turn = {};
-    std::string reason = {};
-    template <class Archive> void serialize(Archive& archive) { archive(index, turn, reason); }
+    std::string reason = {}; ///< empty: the command had its effect
+    address name = {};       ///< of the message of a `set_aside`, which has only its id
+    template <class Archive> void serialize(Archive& archive) {
+      archive(index, turn, reason, name);
+    }
   };
   struct reply {
     std::vector<item> items = {};

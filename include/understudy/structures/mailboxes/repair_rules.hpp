@@ -66,6 +66,7 @@ inline bool apply_set_aside(mail_store& in, const mail::set_aside& c, const appl
   auto message = in.messages.take_unfinished(c.id, at);
   if (!message)
     return false;
+  in.note_void({}, "", at, message->what.to);
   const auto reason = c.reason.substr(0, mail::reason_bytes_max);
   in.set_aside(std::move(*message),
                "an operator has asked for that" + (reason.empty() ? "" : ": " + reason), at);
@@ -88,8 +89,10 @@ inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_st
   if (before)
     reply.state = *before;
   reply.is_set = c.if_digest.value_or(reply.digest) == reply.digest;
-  if (!reply.is_set)
+  if (!reply.is_set) {
+    in.note_void({}, "the stored state had another digest", at);
     return reply;
+  }
   in.store_state(name, &c.state, at);
   in.replaced.add(name, at);
   const auto& slot = in.slots.of(name);
