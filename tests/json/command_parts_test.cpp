@@ -5,6 +5,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <string>
@@ -16,7 +17,7 @@ using understudy::bytes;
 
 template <class C> std::string parts_of(const C& what) {
   constexpr std::array sorts{"message", "command", "name",    "prefix", "unchanged",
-                             "stored",  "erased",  "refused", "failed"};
+                             "stored",  "erased",  "refused", "failed", "replaced"};
   std::string text;
   for (const auto& one : understudy::detail::open_command<C>(
            understudy::encode_command<understudy::structures::mailboxes>(what)))
@@ -33,6 +34,12 @@ TEST_CASE("the history reads the stored messages and erasures of mailboxes") {
   CHECK(understudy::detail::open_command<mail::send>(bytes{"x"}).empty());
 }
 
+TEST_CASE("the history finds the actors of pauses and of replaced states") {
+  CHECK(parts_of(mail::pause_names{"order", "", true}) == "prefix(>order/ )");
+  CHECK(parts_of(mail::resume_names{"", "order/1"}) == "name(>order/1 )");
+  CHECK(parts_of(mail::set_state{"order", "1", {bytes{"paid"}}}) == "replaced(>order/1 paid)");
+}
+
 TEST_CASE("the history reads the stored results of each version of mailboxes") {
   mail::submitting_result made;
   made.of.name = "k/1";
@@ -42,6 +49,10 @@ TEST_CASE("the history reads the stored results of each version of mailboxes") {
   CHECK(parts_of(mail::finish_timed{{made}}) == "stored(>k/1 paid)message(k/1>k/1 due)");
   CHECK(parts_of(mail::finish_submitting{{made}})
         == "command(k/1> charge)command(k/1> publish)stored(>k/1 paid)message(k/1>k/1 due)");
+  made.of.turn = {7};
+  understudy::detail::command_parts all;
+  understudy::detail::add_parts(all, mail::finish_submitting{{made}});
+  CHECK(std::ranges::count(all, 7U, &understudy::detail::command_part::turn) == 4);
   made.how = mail::ending::refused;
   made.reply = bytes{"no"};
   CHECK(parts_of(mail::finish{{made}}) == "refused(>k/1 no)");

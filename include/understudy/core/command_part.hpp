@@ -26,12 +26,15 @@ struct command_part {
     erased,
     refused, ///< `body` is the reason
     failed,  ///< `body` is the reason
+    // Not a result:
+    replaced, ///< the whole command replaces the state of `actor` with `body`
   };
 
   sort is = sort::message;
   std::string actor = {};
   bytes body = {};
   std::string sender = {}; ///< empty: the sender of the whole command
+  std::uint64_t turn = 0;  ///< the attempt whose result has this part; 0: none
 };
 
 using command_parts = std::vector<command_part>;

@@ -57,6 +57,7 @@ struct catalog {
     std::string name = {};
     wire::detail::shared_description state = nullptr;
     std::vector<catalog_entry> requests = {}; ///< the messages by tag, and then the queries
+    understudy::detail::state_recoder recode = nullptr;
   };
   struct named_member {
     std::string name = {}; ///< empty: the whole state machine

@@ -105,6 +105,7 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
       add_member(made, member, service.shown, names);
     for (const auto& row : service.kinds) {
       auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state(service.shown)});
+      one.recode = row.recode;
       add_entries(one.requests,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::message,

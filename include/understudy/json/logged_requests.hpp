@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,6 +29,8 @@ struct logged_request {
   bool is_routine = false;      ///< it only keeps a host of named actors going
   /// Returns the JSON member `fields`, or `fields_bytes`. A filter often spares this work.
   std::function<std::string()> fields = {};
+  /// The attempt whose result has it. 0: a command of `mailboxes` itself. None: neither.
+  std::optional<std::uint64_t> turn = {};
 
   /// Returns true for the whole name, or for its part after the member or the kind.
   [[nodiscard]] bool is_called(const std::string& text) const {
@@ -85,10 +88,16 @@ private:
                          .is_routine
                          = type && type->structure == "mailboxes" && !type->for_operators,
                          .fields = std::bind_front(fields_of, type, part.body)};
+    if (type && type->structure == "mailboxes")
+      whole.turn = 0;
     const auto before = found_.size();
     if (type && type->open)
-      for (const auto& one : type->open(part.body))
+      for (const auto& one : type->open(part.body)) {
+        auto next = found_.size();
         add_part(whole, one);
+        for (; next < found_.size(); ++next)
+          found_[next].turn = one.turn;
+      }
     if (found_.size() == before)
       found_.push_back(std::move(whole));
   }
@@ -108,6 +117,9 @@ private:
     } else if (one.is == sort::name || one.is == sort::prefix) {
       whole.actor = one.actor;
       whole.actor_is_prefix = one.is == sort::prefix;
+    } else if (one.is == sort::replaced) {
+      whole.actor = one.actor;
+      whole.fields = std::bind_front(result_fields, kind, one);
     } else {
       found_.push_back({.name = "result",
                         .actor = one.actor,
@@ -122,7 +134,7 @@ private:
       all = bytes_field(of.is == sort::refused ? "refused" : "failed", of.body.text());
     else if (of.is == sort::erased)
       all = "\"erased\":true";
-    else if (of.is == sort::stored)
+    else if (of.is == sort::stored || of.is == sort::replaced)
       all = state_json(kind, of.body);
     return "\"fields\":{" + all + '}';
   }

@@ -36,7 +36,8 @@ namespace understudy::web::detail {
   return bytes_field("fields_bytes", to_base64(data.text()));
 }
 
-/// Rewrites a reply to `describe_name` or `list_aside`. A list ends early at `converted_bytes_max`.
+/// Rewrites a reply with states or messages. A list ends early at `converted_bytes_max`. A digest
+/// becomes a string, because many JSON parsers round 64-bit numbers.
 [[nodiscard]] inline std::string mail_json(const catalog& all, const json_tree& reply,
                                            const catalog::kind* kind = nullptr) {
   if (const auto* named = all.kind_of(reply.bytes_in("name") + reply.bytes_in("to")))
@@ -48,6 +49,8 @@ namespace understudy::web::detail {
     if (!item.items.empty() && (item.name == "state" || item.name == "body"))
       add_to_list(text, (item.name == "state" ? state_json
                                               : message_json)(kind, bytes{item.bytes_in("data")}));
+    else if (item.name == "digest")
+      add_to_list(text, bytes_field(item.name, item.text));
     else
       add_to_list(text,
                   (item.name.empty() ? "" : '"' + item.name + "\":") + mail_json(all, item, kind));

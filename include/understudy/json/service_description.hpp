@@ -24,6 +24,7 @@
 #include <string>
 #include <string_view>
 #include <typeinfo>
+#include <utility>
 
 namespace understudy {
 
@@ -132,6 +133,19 @@ template <class Kind> [[nodiscard]] expected<void> check_message(const bytes& en
                         [](const auto&) { return expected<void>{}; });
 }
 
+/// Takes a state with its fields up to `version` in place, and acts as `encode_kind_state`.
+using state_recoder
+    = expected<std::pair<bytes, std::uint32_t>> (*)(const bytes& state, std::uint32_t version);
+
+template <class Kind>
+[[nodiscard]] expected<std::pair<bytes, std::uint32_t>> recode_state(const bytes& data,
+                                                                     std::uint32_t version) {
+  Kind state{};
+  if (auto good = wire::decode_in(version, data.view(), "the state", state); !good)
+    return tl::unexpected{std::move(good.error())};
+  return encode_kind_state(state);
+}
+
 struct kind_row {
   std::string_view name = {};
   std::uint32_t since = 1;
@@ -141,12 +155,14 @@ struct kind_row {
   std::span<const request_row> queries = {};
   state_answerer answer = nullptr; ///< null: the kind has no queries
   const kind_outline* types = nullptr;
+  state_recoder recode = nullptr;
 };
 
 template <class Kind> consteval kind_row kind_row_of() {
   kind_row row{Kind::kind_name, since_of<Kind>, describe_initial<Kind>,
                request_rows<typename Kind::messages>, check_message<Kind>};
   row.types = &outline_of_kind<Kind>;
+  row.recode = recode_state<Kind>;
   if constexpr (queries_traits<Kind>::size > 0) {
     row.queries = request_rows<typename Kind::queries>;
     row.answer = open_state<Kind>;

@@ -51,7 +51,8 @@ namespace understudy::web::detail {
                               "erase_names",   "read_states",  "list_aside",    "get_usage",
                               "list_names",    "list_oldest",  "describe_name", "set_key_limits",
                               "get_key_usage", "pause_names",  "resume_names",  "list_pauses",
-                              "set_aside",     "inspect_name", "list_states",   "list_largest"});
+                              "set_aside",     "inspect_name", "list_states",   "list_largest",
+                              "set_state"});
   if (structure == "topics")
     return request != "fetch_events";
   if (structure == "queue")

@@ -7,12 +7,15 @@
 #include <understudy/admin/admin_api.hpp>
 #include <understudy/json/catalog.hpp>
 #include <understudy/json/mail_json.hpp>
+#include <understudy/json/state_reader.hpp>
 #include <understudy/service/admin_options.hpp>
 #include <understudy/service/history_pages.hpp>
 #include <understudy/service/json_calls.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -51,6 +54,12 @@ public:
       {"GET", data + "actors/", true, "KIND/NAME", to(&data_routes::show_actor),
        "`member`, `consistency`, `max_age`, `at_least`, `timeout`",
        "returns the state, the host, the timers and the waiting messages of a named actor"},
+      {"PUT", data + "actors/", true, "KIND/NAME", to(&data_routes::set_state),
+       "`member`, `if_digest`, `timeout`",
+       "replaces the state of a named actor, and returns the old state", {.takes = "object"}},
+      {"GET", data + "states", false, "", to(&data_routes::show_states),
+       "`member`, `prefix`, `after`, `consistency`, `max_age`, `at_least`, `timeout`",
+       "returns a page of the states of named actors; an empty page is the last"},
       {"GET", data + "aside", false, "", to(&data_routes::show_aside),
        "`member`, `after`, `consistency`, `max_age`, `at_least`, `timeout`",
        "returns a page of the messages that are set aside"},
@@ -114,14 +123,15 @@ private:
     };
     if (!entry)
       return refuse("undecodable", entry.error().detail);
+    if (entry->structure == "mailboxes" && entry->name.ends_with("set_state"))
+      return refuse("invalid_option", "set_state accepts any bytes: use nodectl set-state");
     if (!entry->for_operators)
       return refuse("invalid_option",
                     "only hosts and the holders of leases may send " + entry->name);
     if (entry->is == catalog_entry::sort::query)
       return true;
-    if (options_.access.token_file.empty() && !options_.insecure)
-      return refuse("forbidden", "a command can bypass the rules of the application, so the "
-                                 "service needs --admin-token-file or --insecure");
+    if (!allows_changes(asked, reply))
+      return false;
     // Other bodies may have secrets, or data that must be erasable.
     if (entry->encode(asked.body))
       log(rest_of(asked), entry->structure == "mailboxes"
@@ -130,12 +140,57 @@ private:
     return true;
   }
 
+  /// Replies if it returns false.
+  bool allows_changes(const http_request& asked, const http_reply& reply) const {
+    const bool is_allowed = !options_.access.token_file.empty() || options_.insecure;
+    if (!is_allowed)
+      reply(error_answer("forbidden",
+                         "a command can bypass the rules of the application, so the "
+                         "service needs --admin-token-file or --insecure",
+                         may_be_retry(asked)));
+    return is_allowed;
+  }
+
   void show_actor(const http_request& asked, const http_reply& reply) {
-    ask_mailboxes("describe_name", "name", rest_of(asked), asked, reply);
+    ask_mailboxes("inspect_name", {{"name", rest_of(asked)}}, asked, reply);
+  }
+
+  void show_states(const http_request& asked, const http_reply& reply) {
+    ask_mailboxes("list_states",
+                  {{"prefix", asked.parameter("prefix").value_or("")},
+                   {"after", asked.parameter("after").value_or("")}},
+                  asked, reply);
+  }
+
+  void set_state(const http_request& asked, const http_reply& reply) {
+    if (!allows_changes(asked, reply))
+      return;
+    std::vector<name_value> fields{{"name", rest_of(asked)}};
+    const auto digest = asked.parameter("if_digest");
+    if (digest)
+      fields.emplace_back("if_digest", *digest);
+    const auto state = read_state(all_, rest_of(asked), asked.body, digest == "0");
+    if (!state)
+      return reply(error_answer(state.error(), may_be_retry(asked)));
+    // The state may have secrets, or data that must be erasable.
+    log("set-state", rest_of(asked) + ", " + std::to_string(asked.body.size()) + " bytes");
+    namespace refusal = understudy::detail::version_refusal;
+    const auto too_new = error_answer("version_not_in_use",
+                                      "'" + state->newest + "' is an added field: the state"
+                                          + refusal::needs + std::to_string(state->version)
+                                          + refusal::needs_raise + " with nodectl finish-update");
+    const auto explain = [reply, too_new](const http_answer& got) {
+      const bool is_too_new
+          = got.status != 200 && got.body.find(refusal::needs_raise) != std::string::npos;
+      reply(is_too_new ? too_new : got);
+    };
+    ask_mailboxes("set_state", fields, asked, explain,
+                  "\"state\":{" + bytes_field("data", state->data.text())
+                      + ",\"version\":" + std::to_string(state->version) + '}');
   }
 
   void show_aside(const http_request& asked, const http_reply& reply) {
-    ask_mailboxes("list_aside", "after", value_of(asked, "after").value_or("0"), asked, reply);
+    ask_mailboxes("list_aside", {{"after", value_of(asked, "after").value_or("0")}}, asked, reply);
   }
 
   void follow(const http_request& asked, const http_reply& reply) {
@@ -152,13 +207,34 @@ private:
     const auto limit = parameters.limit();
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
-    admin_.remains(limit, [this, filter, reply, now = admin_.status()](expected<remains> data) {
-      auto read = [this, filter, now, data = std::move(data)] {
-        auto page
-            = data.and_then([&](const remains& kept) { return history_.read(kept, now, filter); });
-        return page ? http_answer{.body = std::move(*page)} : error_answer(page.error());
-      };
-      admin_.read_files(std::move(read), reply);
+    ask_outcomes(filter.from, [this, filter, limit, reply,
+                               now = admin_.status()](const known_outcomes& outcomes) {
+      admin_.remains(limit, [this, filter, reply, now, outcomes](expected<remains> data) {
+        auto read = [this, filter, now, outcomes, data = std::move(data)] {
+          auto page = data.and_then(
+              [&](const remains& kept) { return history_.read(kept, now, filter, outcomes); });
+          return page ? http_answer{.body = std::move(*page)} : error_answer(page.error());
+        };
+        admin_.read_files(std::move(read), reply);
+      });
+    });
+  }
+
+  /// Asks the members with `mailboxes` from `position` on. The timeout is short, because the
+  /// history must also work while the state machine hangs.
+  void ask_outcomes(log_index from, const std::function<void(const known_outcomes&)>& then,
+                    known_outcomes found = {}, std::size_t position = 0) {
+    if (position == all_.mailboxes.size())
+      return then(found);
+    const auto entry = request_of(all_.mailboxes[position], "list_void_results");
+    if (!entry) // a type that derives from `mailboxes` can list other queries
+      return ask_outcomes(from, then, std::move(found), position + 1);
+    const http_request asked{.query = {{"consistency", "local"}, {"timeout", "1"}},
+                             .body = "{\"after\":" + std::to_string(from.value - 1) + '}'};
+    node_.call(*entry, asked, [this, from, then, found, position](const http_answer& got) {
+      auto more = found;
+      more.add(got);
+      ask_outcomes(from, then, std::move(more), position + 1);
     });
   }
 
@@ -166,26 +242,33 @@ private:
   void raise_kinds(const http_request& asked, const http_reply& reply) {
     const auto version = asked.parameter("version").value_or("");
     log("raise-kinds", version);
-    ask_mailboxes("raise_version", "version", version, asked, reply);
+    ask_mailboxes("raise_version", {{"version", version}}, asked, reply);
   }
 
-  /// Sends a request with one field. The other parameters are those of any call.
-  void ask_mailboxes(const char* request, const char* field, const std::string& value,
-                     http_request asked, const http_reply& reply) {
-    const auto entry
-        = all_.find_mailboxes(asked.parameter("member").value_or(""))
-              .and_then([&](const catalog::named_member& boxes) {
-                return all_.find(boxes.name + (boxes.name.empty() ? "" : ".") + request);
-              });
+  [[nodiscard]] expected<catalog_entry> request_of(const catalog::named_member& boxes,
+                                                   const char* name) const {
+    return all_.find(boxes.name + (boxes.name.empty() ? "" : ".") + name);
+  }
+
+  /// Sends a request with the fields in `texts` and `json`. The other parameters are those of any
+  /// call.
+  void ask_mailboxes(const char* request, const std::vector<name_value>& texts, http_request asked,
+                     const http_reply& reply, std::string json = {}) {
+    const auto entry = all_.find_mailboxes(asked.parameter("member").value_or(""))
+                           .and_then([&](const auto& boxes) { return request_of(boxes, request); });
     if (!entry)
       return reply(error_answer(entry.error()));
-    std::erase_if(asked.query,
-                  [&](const auto& one) { return one.first == "member" || one.first == field; });
-    asked.body = '{' + bytes_field(field, value) + '}';
-    node_.call(*entry, asked, [this, reply](const http_answer& got) {
+    std::erase_if(asked.query, [&](const name_value& one) {
+      return one.first == "member" || std::ranges::count(texts, one.first, &name_value::first) > 0;
+    });
+    for (const auto& [name, text] : texts)
+      add_to_list(json, bytes_field(name, text));
+    asked.body = '{' + json + '}';
+    const auto* kind = all_.kind_of(texts.front().second); // the reply to `set_state` has no name
+    node_.call(*entry, asked, [this, reply, kind](const http_answer& got) {
       reply(got.status != 200 ? got : or_internal_error([&] {
-        return http_answer{.body
-                           = mail_json(all_, parse_json_tree(got.body).value()["reply"]) + '\n'};
+        return http_answer{.body = mail_json(all_, parse_json_tree(got.body).value()["reply"], kind)
+                                   + '\n'};
       }));
     });
   }

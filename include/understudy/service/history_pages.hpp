@@ -15,8 +15,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <mutex>
 #include <string>
+#include <utility>
 
 namespace understudy::web::detail {
 
@@ -41,14 +43,42 @@ struct history_filter {
   bool shows_routine;
 };
 
+/// The outcomes that the log does not show. They come from the node's own state machine.
+struct known_outcomes {
+  struct item {
+    std::string reason = {}; ///< why the request had no effect; may be empty
+    std::string actor = {};  ///< that the request concerns; may be empty
+  };
+
+  /// Takes the response to a `list_void_results`.
+  void add(const http_answer& got) {
+    is_complete = is_complete && got.status == 200;
+    const auto body = parse_json_tree(got.body).value_or(json_tree{});
+    for (const auto& one : body["reply"]["items"].items)
+      items[{one["index"].text, one["turn"].text}] = {one.bytes_in("reason"), one.bytes_in("name")};
+  }
+
+  [[nodiscard]] item of(log_index entry, const logged_request& one) const {
+    const auto found = one.turn && !items.empty()
+                           ? items.find({std::to_string(entry.value), std::to_string(*one.turn)})
+                           : items.end();
+    return found == items.end() ? item{} : found->second;
+  }
+
+  std::map<std::pair<std::string, std::string>, item> items; ///< by entry and turn
+  bool is_complete = true;
+};
+
 /// Thread-safe. It waits for the disk, and serves one caller at a time.
 class history_pages {
 public:
   history_pages(const catalog& all, command_splitter::namer name_of) : splitter_{all, name_of} {}
 
-  /// Returns one page as JSON. `now` must be older than `log`, which then has all applied entries.
+  /// Returns one page as JSON. `now` must be older than `log` and `outcomes`, which then cover all
+  /// applied entries.
   [[nodiscard]] expected<std::string> read(const remains& log, const node_status& now,
-                                           const history_filter& filter) {
+                                           const history_filter& filter,
+                                           const known_outcomes& outcomes) {
     const std::lock_guard lock{mutex_};
     const auto covered = log.kept.base ? log.kept.base->at.index : log_index{};
     const auto newest = std::max(now.applied, now.measures.replica.failed_entry);
@@ -64,7 +94,7 @@ public:
         return false;
       }
       bytes_read += e.weight_bytes();
-      add_items(items, e, now, filter);
+      add_items(items, e, now, filter, outcomes);
       return true;
     };
     return owners_.follow(log, last)
@@ -73,7 +103,8 @@ public:
           return "{\"first\":" + std::to_string(covered.next().value)
                  + ",\"last\":" + std::to_string(last.value)
                  + ",\"next\":" + (next == log_index{} ? "null" : std::to_string(next.value))
-                 + ",\"items\":[" + items + "]}\n";
+                 + ",\"has_outcomes\":" + (outcomes.is_complete ? "true" : "false") + ",\"items\":["
+                 + items + "]}\n";
         });
   }
 
@@ -83,18 +114,24 @@ private:
   static constexpr std::size_t searched_bytes = 4 << 20;
 
   void add_items(std::string& to, const entry& e, const node_status& now,
-                 const history_filter& filter) {
+                 const history_filter& filter, const known_outcomes& outcomes) {
     const auto* logged = e.as<command>();
     if (!logged)
       return;
-    for (const auto& one : splitter_.split(logged->body))
+    for (auto& one : splitter_.split(logged->body)) {
+      const auto outcome = outcomes.of(e.index, one);
+      if (one.actor.empty())
+        one.actor = outcome.actor;
+      const auto mark
+          = outcome.reason.empty() ? "" : ',' + bytes_field("not_applied", outcome.reason);
       if (filter.admits(one))
         add_to_list(to, "{\"index\":" + std::to_string(e.index.value) + ',' + time_of(e, now) + ','
                             + bytes_field("sender", one.sender.empty()
                                                         ? owners_.name_of(logged->session)
                                                         : one.sender)
                             + ',' + bytes_field("request", one.name) + ','
-                            + bytes_field("actor", one.actor) + ',' + one.fields() + '}');
+                            + bytes_field("actor", one.actor) + ',' + one.fields() + mark + '}');
+    }
   }
 
   /// The log has no dates, so this counts back from the last applied entry. Log time pauses between

@@ -9,6 +9,7 @@
 #include <understudy/structures/mailboxes/caller_requests.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
+#include <understudy/structures/mailboxes/repair_requests.hpp>
 
 #include <concepts>
 #include <cstddef>
@@ -36,9 +37,18 @@ inline void add_parts(command_parts& to, const structures::mail::send_inner& wha
     add_parts(to, items[i].what, i < what.askers.size() ? what.askers[i].of.name : "");
 }
 
-inline void add_parts(command_parts& to, const structures::mail::erase_names& what) {
+template <class Names>
+  requires std::same_as<Names, structures::mail::erase_names>
+           || std::same_as<Names, structures::mail::pause_names>
+           || std::same_as<Names, structures::mail::resume_names>
+void add_parts(command_parts& to, const Names& what) {
   to.push_back({what.is_prefix ? command_part::sort::prefix : command_part::sort::name,
                 what.kind + (what.kind.empty() ? "" : "/") + what.name});
+}
+
+inline void add_parts(command_parts& to, const structures::mail::set_state& what) {
+  to.push_back({command_part::sort::replaced,
+                what.kind + (what.kind.empty() ? "" : "/") + what.name, what.state.data});
 }
 
 inline void add_parts(command_parts& to, const structures::mail::result& what) {
@@ -69,8 +79,12 @@ template <class Finish>
   requires std::derived_from<typename decltype(Finish::results)::value_type,
                              structures::mail::result>
 void add_parts(command_parts& to, const Finish& what) {
-  for (const auto& one : what.results)
+  for (const auto& one : what.results) {
+    auto next = to.size();
     add_parts(to, one);
+    for (; next < to.size(); ++next)
+      to[next].turn = one.of.turn.value;
+  }
 }
 
 } // namespace understudy::detail

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Makes the stored bytes of a named actor's state from an operator's JSON.
+///
+/// It is stricter than a request, because an unknown or a missing field would silently lose data.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/core/nearest_name.hpp>
+#include <understudy/json/catalog.hpp>
+#include <understudy/json/conversion.hpp>
+#include <understudy/json/converter.hpp>
+#include <understudy/json/json_tree.hpp>
+
+#include <algorithm>
+#include <exception>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace understudy::web::detail {
+
+/// Compares the fields of JSON with those of its type. Throws `conversion_failure`.
+class field_checker {
+public:
+  explicit field_checker(bool allows_gaps) : allows_gaps_{allows_gaps} {}
+
+  /// `bytes_from_json` must have accepted `given`.
+  void check(const description& part, const json_tree& given, const std::string& path = {}) const {
+    const auto& type = part.resolved();
+    if (type.form == form::optional && !wraps_value(type))
+      return check(type.parts.front(), given, path);
+    if (given.is == json_tree::kind::object && type.form != form::dictionary)
+      return check_named(type, given, path.empty() ? path : path + '.');
+    auto next = type.parts.begin();
+    for (int position = 0; const auto& item : given.items)
+      if (type.form == form::dictionary)
+        check(next->parts.back(), item, path + '.' + item.name);
+      else
+        check(type.form == form::tuple ? *next++ : *next, item,
+              path + '[' + std::to_string(position++) + ']');
+  }
+
+private:
+  [[nodiscard]] static bool is_field(const description& part, const json_tree& item) {
+    const auto is_called = [&](const std::string& name) {
+      return !name.empty()
+             && (item.name == name
+                 || (item.name == name + std::string{coded_suffix} && has_own_texts(part)));
+    };
+    return is_called(part.name) || is_called(part.alias);
+  }
+
+  void check_named(const description& type, const json_tree& given, const std::string& path) const {
+    std::vector<std::string> known;
+    for (const auto& part : type.parts)
+      known.push_back(part.name);
+    for (const auto& item : given.items)
+      if (std::ranges::none_of(type.parts, [&](const auto& part) { return is_field(part, item); }))
+        refuse(path + item.name.substr(0, 80), "is an unknown field" + hint_at(item.name, known));
+    for (const auto& part : type.parts) {
+      const auto item
+          = std::ranges::find_if(given.items, [&](const auto& one) { return is_field(part, one); });
+      if (item != given.items.end()
+          && (item->is != json_tree::kind::null || part.form == form::optional))
+        check(part, *item, path + part.name);
+      else if (type.form == form::record && !allows_gaps_)
+        refuse(path + part.name, "is missing, and would lose its stored value: set it");
+    }
+  }
+
+  [[noreturn]] static void refuse(const std::string& path, const std::string& why) {
+    throw conversion_failure{{errc::undecodable, "'" + path + "' " + why}};
+  }
+
+  bool allows_gaps_;
+};
+
+/// Returns the state of the actor KIND/NAME as a host would store it. Missing fields get their
+/// initial values if the actor `is_new`.
+[[nodiscard]] inline expected<converted_value>
+read_state(const catalog& all, const std::string& address, const std::string& json, bool is_new) {
+  const auto* kind = all.kind_of(address);
+  if (!kind || address == kind->name + '/')
+    return fail(errc::invalid_option,
+                "'" + address.substr(0, 80)
+                    + "' must be KIND/NAME, with a kind that admin.api describes");
+  auto made = bytes_from_json(*kind->state, json);
+  if (!made)
+    return made;
+  try {
+    field_checker{is_new}.check(*kind->state, parse_json_tree(json).value());
+    return kind->recode(made->data, made->version).map([&](const auto& stored) {
+      std::tie(made->data, made->version) = stored;
+      return *made;
+    });
+  } catch (const conversion_failure& failed) {
+    return tl::unexpected{failed.why};
+  } catch (const std::exception& e) {
+    return fail(errc::undecodable, std::string{"the kind cannot encode the state: "} + e.what());
+  } catch (...) {
+    return fail(errc::undecodable, "the kind cannot encode the state");
+  }
+}
+
+} // namespace understudy::web::detail
