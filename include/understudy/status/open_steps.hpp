@@ -95,4 +95,23 @@ inline void add_kinds_steps(const std::vector<resource_usage>& usage, std::vecto
   }
 }
 
+/// Appends the remarks on named actors that need an operator. A read token sees them, so they have
+/// no name and no reason.
+inline void add_actor_remarks(const std::vector<resource_usage>& usage,
+                              std::vector<std::string>& to) {
+  for (const auto& one : usage) {
+    if (one.structure != "mailboxes" || one.used == 0)
+      continue;
+    const auto counted = [&](const std::string& noun) {
+      return std::to_string(one.used) + ' ' + noun + (one.used == 1 ? " is" : "s are");
+    };
+    if (one.resource == "set_aside")
+      to.push_back(counted("message") + " set aside: see nodectl aside");
+    else if (one.resource == "large_states")
+      to.push_back(counted("state") + " near state_bytes_max: see nodectl actors --largest");
+    else if (one.resource == "pauses")
+      to.push_back(std::string{paused_actors_start} + " until nodectl resume");
+  }
+}
+
 } // namespace understudy::detail

@@ -168,7 +168,8 @@ struct node_status {
   /// The names of the voters, while the node knows no leader and misses a majority of them.
   /// During a change of the voters, the text names both groups.
   std::string awaited_voters = {};
-  /// Facts about this build, its update and its disk that leave the node ready, each as a sentence.
+  /// Facts about this build, its update, its disk and its named actors that leave the node ready,
+  /// each as a sentence.
   std::vector<std::string> remarks = {};
   std::uint32_t service_version = 0; ///< in use; 0: the service declares no common version
   /// The uses of the `certificates` that stay, because their files are now invalid.
@@ -232,6 +233,9 @@ namespace detail {
 /// These texts begin a `disk_remark`. nodectl looks for them in reports, so they never change.
 inline constexpr auto slow_disk_start = "its disk is slow";
 inline constexpr auto hanging_disk_start = "its disk hangs";
+
+/// Begins the remark on pauses. nodectl looks for it, so it never changes.
+inline constexpr auto paused_actors_start = "named actors are paused";
 
 /// Returns a remark on the disk of a node, or an empty text if it is healthy.
 [[nodiscard]] inline std::string disk_remark(const node_status& s) {
