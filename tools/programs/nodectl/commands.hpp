@@ -21,6 +21,7 @@
 #include "json_text.hpp"
 #include "node_asker.hpp"
 #include "options.hpp"
+#include "pauses.hpp"
 #include "progress_line.hpp"
 #include "rescue.hpp"
 #include "restore.hpp"
@@ -151,9 +152,17 @@ private:
 
   exit_code status() {
     const auto all = statuses();
-    if (!all.empty())
-      out_ << (told_.keys.as_json ? detail::most_current(all).dump() + '\n' : status_table(all));
-    return asker_.show_complaints(all.empty() ? exit_code::unknown : exit_code::done);
+    if (all.empty())
+      return asker_.show_complaints(exit_code::unknown);
+    auto best = detail::most_current(all);
+    const auto pauses = pauses_in(best, told_, nodes_, err_);
+    auto text = status_table(all);
+    for (const auto& one : pauses) {
+      best["pauses"].push_back(nlohmann::json::parse(one.dump()));
+      text += "paused: " + pause_text(one) + '\n';
+    }
+    out_ << (told_.keys.as_json ? best.dump() + '\n' : text);
+    return asker_.show_complaints(exit_code::done);
   }
 
   exit_code journal(const request& what) {

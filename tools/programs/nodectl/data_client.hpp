@@ -85,11 +85,15 @@ public:
 
   /// Sends a command or a query, and returns the whole response.
   json_tree call(const std::string& name, std::string body) {
-    return ask(request{.method = "POST",
-                       .path = "/admin/data/call/",
-                       .body = std::move(body),
-                       .is_repeatable = entry(name)["sort"].text == "query"}
-                   .about(name));
+    return ask(call_of(name, std::move(body)));
+  }
+
+  [[nodiscard]] request call_of(const std::string& name, std::string body) {
+    return request{.method = "POST",
+                   .path = "/admin/data/call/",
+                   .body = std::move(body),
+                   .is_repeatable = entry(name)["sort"].text == "query"}
+        .about(name);
   }
 
   /// Returns the reply of a request with these fields.
@@ -101,6 +105,38 @@ public:
   json_tree ask_mailboxes(request what) {
     what.query.push_back({"member", told_.data.member});
     return ask(std::move(what));
+  }
+
+  /// Returns true if the node's release has the requests of version 5 of `mailboxes`.
+  [[nodiscard]] bool knows_repairs() {
+    return entry(mailboxes() + "pause_names").is != json_tree::kind::null;
+  }
+
+  void require_repairs() {
+    if (!knows_repairs())
+      refuse(
+          "the node has release 0.9.0 or an older one, which cannot do that; update the service");
+  }
+
+  /// Sends a command of version 5 of `mailboxes`. Returns the node's reason if an older version is
+  /// in use.
+  [[nodiscard]] tl::expected<json_tree, std::string> try_repair(request what) {
+    const auto got = send(told_.addresses, with_options(std::move(what)), reports_old_mailboxes);
+    if (!got.succeeded())
+      return tl::unexpected{text_in(got.body, "detail")};
+    return parse(got);
+  }
+
+  /// Works like `try_repair`, but fails if the version is older. The node's reason has the row
+  /// that a combined machine needs.
+  json_tree repair(request what) {
+    auto got = try_repair(std::move(what));
+    if (got)
+      return std::move(*got);
+    err_ << "nodectl: " << got.error() << '\n';
+    refuse(told_.command
+           + " needs version 5 of mailboxes; once the build of each node has that version, run "
+             "nodectl finish-update");
   }
 
   /// Passes each new response to a query of a kind to `use`, until that returns false.
@@ -122,6 +158,13 @@ public:
   json_tree fetch(const request& what) { return parse(send(what)); }
 
 private:
+  [[nodiscard]] static bool reports_old_mailboxes(const reply& got) {
+    const auto why = text_in(got.body, "detail");
+    return text_in(got.body, "error") == "version_not_in_use"
+               ? why.find(" of the kinds") == why.npos
+               : why.ends_with("needs version 5 of mailboxes");
+  }
+
   [[nodiscard]] request with_options(request what) const {
     what.query.emplace_back("timeout", nlohmann::json(told_.timeout).dump());
     if (told_.keys.is_local)
@@ -131,8 +174,9 @@ private:
 
   reply send(const request& what) { return send(told_.addresses, what); }
 
-  reply send(const std::vector<std::string>& places, const request& what) {
-    auto got = asker_.ask(places, what);
+  reply send(const std::vector<std::string>& places, const request& what,
+             bool (*expects)(const reply&) = nullptr) {
+    auto got = asker_.ask(places, what, expects);
     if (!got)
       throw command_end{got.error()};
     return std::move(*got);

@@ -7,12 +7,15 @@
 #include <understudy/http/http_limits.hpp>
 #include <understudy/http/http_parameters.hpp>
 
+#include "actor_eraser.hpp"
 #include "data_client.hpp"
 #include "data_text.hpp"
 #include "finish_update.hpp"
 #include "history.hpp"
 #include "options.hpp"
+#include "pauses.hpp"
 #include "standard_streams.hpp"
+#include "state_change.hpp"
 #include "tables.hpp"
 #include "topic_follower.hpp"
 
@@ -47,6 +50,10 @@ public:
         {"revive", &data_commands::settle_aside},
         {"erase-aside", &data_commands::settle_aside},
         {"erase-actors", &data_commands::erase_actors},
+        {"pause", &data_commands::pause},
+        {"resume", &data_commands::resume},
+        {"set-aside", &data_commands::set_aside},
+        {"set-state", &data_commands::set_state},
         {"raise-kinds", &data_commands::raise_kinds},
         {"topics", &data_commands::list_topics},
         {"follow", &data_commands::follow_topic},
@@ -207,12 +214,48 @@ private:
   // -- named actors -------------------------------------------------------------------------------
 
   void list_actors() {
+    if (data_.with_states)
+      return list_states();
+    if (data_.only_largest)
+      return list_largest();
     std::vector<std::vector<std::string>> rows{{"ACTOR", "STATE", "WAITING", "OLDEST", "RETRIES"}};
     const auto add_row = [&](const json_tree& one) { add(one, name_row(one), rows); };
     data_.only_stuck ? each_oldest(add_row) : each_name(add_row);
-    if (rows.size() == 1 && !told_.keys.as_json && !data_.kind.empty()
-        && !describes(data_.kind + '/'))
+    if (rows.size() == 1 && !told_.keys.as_json)
+      warn_of_kind();
+    out_ << (told_.keys.as_json ? "" : table(rows));
+  }
+
+  void warn_of_kind() {
+    if (!data_.kind.empty() && !describes(data_.kind + '/'))
       err_ << "nodectl: the service describes no kind '" << printable(data_.kind) << "'\n";
+  }
+
+  /// Prints no table, which would need all rows in memory.
+  void list_states() {
+    service_.require_repairs();
+    warn_of_kind();
+    for (std::string after; out_;) {
+      const auto page = service_.ask_mailboxes(
+          {"GET", "/admin/data/states", {{"prefix", address()}, {"after", after}}});
+      if (page["items"].items.empty())
+        return;
+      for (const auto& one : page["items"].items)
+        out_ << (told_.keys.as_json ? one.dump() + '\n' : state_line(one));
+      after = page["items"].items.back().bytes_in("name");
+    }
+  }
+
+  void list_largest() {
+    service_.require_repairs();
+    std::vector<std::vector<std::string>> rows{
+        {"ACTOR", "STATE BYTES", "WAITING BYTES", "ASIDE BYTES"}};
+    const auto page = service_.reply_to(service_.mailboxes() + "list_largest",
+                                        bytes_field("prefix", address()));
+    for (const auto& one : page["items"].items)
+      add(one, size_row(one), rows);
+    if (page["items"].items.empty())
+      warn_of_kind();
     out_ << (told_.keys.as_json ? "" : table(rows));
   }
 
@@ -247,32 +290,54 @@ private:
   }
 
   void erase_actors() {
-    auto fields = bytes_field("name", address()) + ',';
-    if (data_.prefix) {
-      std::uint64_t count = 0;
-      each_name([&](const json_tree&) { ++count; });
-      if (count == 0)
-        service_.refuse("no actor begins with " + escaped(address()), exit_code::unmet);
-      confirm(std::to_string(count) + " actors that begin with " + escaped(address()));
-      fields += R"("is_prefix":true,"allows_all":true,)";
-    } else if (!exists()) {
-      service_.refuse(escaped(address()) + " does not exist", exit_code::unmet);
+    actor_eraser eraser{told_, service_, out_, err_};
+    if (!data_.prefix) {
+      if (first_name(service_, address()) != address())
+        service_.refuse(escaped(address()) + " does not exist", exit_code::unmet);
+      return eraser.erase();
     }
-    std::string from;
-    do { // each line reports a finished step, because the next step can fail
-      const auto done = service_.reply_to(service_.mailboxes() + "erase_names",
-                                          fields + bytes_field("from", from));
-      out_ << "erased " << done["states"].dump() << " states and " << done["messages"].dump()
-           << " messages" << std::endl;
-      from = done.bytes_in("rest");
-    } while (!from.empty());
+    std::uint64_t count = 0;
+    each_name([&](const json_tree&) { ++count; });
+    if (count == 0)
+      service_.refuse("no actor begins with " + escaped(address()), exit_code::unmet);
+    confirm(std::to_string(count) + " actors that begin with " + escaped(address()));
+    eraser.erase_in_pause();
   }
 
-  /// Returns true if the name has a state, a message or an idempotency key.
-  [[nodiscard]] bool exists() {
-    const auto page = service_.reply_to(service_.mailboxes() + "list_names",
-                                        bytes_field("prefix", address()) + ",\"count\":1");
-    return !page["items"].items.empty() && page["items"].items[0].bytes_in("name") == address();
+  /// A misspelt kind must not look like a pause that works.
+  void pause() {
+    service_.require_repairs();
+    if (!describes(data_.kind + '/') && !first_name(service_, data_.kind + '/'))
+      service_.refuse("the service has no kind '" + data_.kind + "'", exit_code::unmet);
+    if (const auto first = first_name(service_, address());
+        data_.name ? first != address() : !first)
+      err_ << "nodectl: no such actor exists yet: " << escaped(address()) << '\n';
+    actor_pause pause{told_, service_};
+    pause.begin(data_.reason);
+    pause.await_hosts();
+    print(pause.as_json(), "paused " + pause.scope() + '\n');
+  }
+
+  void resume() {
+    service_.require_repairs();
+    actor_pause pause{told_, service_};
+    const bool has_ended = pause.end();
+    if (has_ended)
+      print(pause.as_json(), "resumed " + pause.scope() + '\n');
+    for (const auto all = pause.list(); const auto& one : all["items"].items)
+      if (!has_ended || pause.overlaps(one))
+        err_ << "nodectl: still paused: " << pause_text(one) << '\n';
+    if (!has_ended)
+      service_.refuse("no pause has exactly the arguments " + pause.scope(), exit_code::unmet);
+  }
+
+  void set_state() {
+    service_.require_repairs();
+    const auto old
+        = replace_state(service_, data_, data_.state == "-" ? read_input() : *data_.state);
+    print(old, old["digest"].text == "0"
+                   ? "created " + escaped(address()) + ", which had no state\n"
+                   : "replaced " + value_text(old, "state") + '\n');
   }
 
   void raise_kinds() {
@@ -281,11 +346,7 @@ private:
     out_ << "version " << done["version"].dump() << " of the kinds is used\n";
   }
 
-  /// Returns `KIND/NAME`, or the beginning of it that the arguments give.
-  [[nodiscard]] std::string address() const {
-    return (data_.kind.empty() ? "" : data_.kind + '/')
-           + data_.name.value_or(data_.prefix.value_or(""));
-  }
+  [[nodiscard]] std::string address() const { return data_.address(); }
 
   // -- messages that are set aside ----------------------------------------------------------------
 
@@ -309,6 +370,24 @@ private:
     if (data_.prefix && !has_match)
       service_.refuse("no message is set aside for a KIND/NAME that begins with "
                           + escaped(address()),
+                      exit_code::unmet);
+  }
+
+  void set_aside() {
+    service_.require_repairs();
+    std::string missing;
+    for (const auto& id : data_.words) {
+      const auto fields = bytes_field("id", id) + ',' + bytes_field("reason", data_.reason);
+      const auto done = service_.repair(
+          service_.call_of(service_.mailboxes() + "set_aside", '{' + fields + '}'));
+      if (done["reply"].text != "true")
+        missing += ' ' + id;
+      else // a further step can fail
+        out_ << (told_.keys.as_json ? '{' + fields + '}' : "set aside " + printable(id))
+             << std::endl;
+    }
+    if (!missing.empty())
+      service_.refuse("these messages do not exist, or are already set aside:" + missing,
                       exit_code::unmet);
   }
 

@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace nodectl {
@@ -33,22 +34,39 @@ struct data_options {
   std::string actor = {};
   std::string after = {}; ///< the cursor for `follow`
   std::optional<std::uint64_t> count = {};
+  std::string reason = {};
+  std::optional<std::string> state = {};    ///< as JSON, or `-`
+  std::optional<std::uint64_t> digest = {}; ///< that the stored state must have
   bool follows = false;
+  bool with_states = false;
+  bool only_largest = false;
   bool only_stuck = false;
   bool all = false;
   bool is_confirmed = false;
   bool stops_at_report = false;
+
+  /// Returns `KIND/NAME`, or the beginning of it that the arguments give.
+  [[nodiscard]] std::string address() const {
+    return (kind.empty() ? "" : kind + '/') + name.value_or(prefix.value_or(""));
+  }
 };
 
 [[nodiscard]] inline bool is_data_command(std::string_view name) {
-  constexpr std::array<std::string_view, 16> all{
-      "api",           "call",        "send",         "actors",      "actor",  "aside",
-      "revive",        "erase-aside", "erase-actors", "raise-kinds", "queues", "history",
-      "finish-update", "topics",      "follow",       "erase-topics"};
+  constexpr std::array<std::string_view, 20> all{
+      "api",          "call",    "send",          "actors",       "actor",
+      "aside",        "revive",  "erase-aside",   "erase-actors", "raise-kinds",
+      "queues",       "history", "finish-update", "topics",       "follow",
+      "erase-topics", "pause",   "resume",        "set-aside",    "set-state"};
   return std::ranges::count(all, name) > 0;
 }
 
 namespace detail {
+
+inline CLI::Option* add_text(CLI::App* to, const char* name, std::optional<std::string>& value,
+                             const char* help) {
+  return to->add_option_function<std::string>(
+      name, [&value](const std::string& text) { value = text; }, help);
+}
 
 inline void add_history(CLI::App& app, data_options& o, key_options& common) {
   auto* history = app.add_subcommand("history", "print the commands in the log, newest last");
@@ -114,11 +132,6 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
   auto* raise
       = app.add_subcommand("raise-kinds", "allow a version of the kinds that all hosts know");
   add_finish_update(app, o);
-  const auto add_text
-      = [](CLI::App* to, const char* name, std::optional<std::string>& value, const char* help) {
-          return to->add_option_function<std::string>(
-              name, [&value](const std::string& text) { value = text; }, help);
-        };
   api->add_option("PREFIX", o.request, "the beginning of the names; default: all requests");
   call->add_option("REQUEST", o.request, "a name from the command api")->required();
   for (auto* command : {send, actors, actor, erase})
@@ -161,10 +174,55 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
                       R"(read \xNN in a name or a prefix as a byte)");
 }
 
+/// Call it after `add_data_commands`.
+inline void add_repair_commands(CLI::App& app, data_options& o, key_options& common) {
+  auto* pause = app.add_subcommand("pause", "stop the handlers of an actor, a prefix or a kind");
+  auto* resume = app.add_subcommand("resume", "end a pause of actors");
+  auto* aside = app.add_subcommand("set-aside", "take messages out of their mailboxes");
+  auto* set
+      = app.add_subcommand("set-state", "replace the state of an actor, and print the old one");
+  for (auto* command : {pause, resume, set}) {
+    command->add_option("KIND", o.kind, "the kind of the actors")->required();
+    add_text(command, "NAME", o.name, "the name of the actor");
+    command->add_flag("--escaped", common.is_escaped,
+                      R"(read \xNN in a name or a prefix as a byte)");
+  }
+  for (auto* command : {pause, resume})
+    add_text(command, "--prefix", o.prefix, "all names that begin with this text");
+  aside->add_option("ID", o.words, "ids from the command actor")->required();
+  for (auto* command : {pause, aside})
+    command->add_option("--reason", o.reason, "a note for other operators")->type_name("TEXT");
+  add_text(set, "JSON", o.state, "the fields to change, or - for the standard input");
+  add_number(*set, "--if-digest", o.digest,
+             "only if the state has this digest; 0: if there is no state");
+  for (auto* command : {pause, resume, aside, set}) {
+    command->add_option("--member", o.member, "the tag, if several members have mailboxes");
+    command->add_flag("--json", common.as_json, "print a JSON object on each line");
+  }
+  auto* actors = app.get_subcommand("actors");
+  actors->add_flag("--state", o.with_states, "the states and their digests")->excludes("--stuck");
+  actors->add_flag("--largest", o.only_largest, "the 20 actors with the most bytes")
+      ->excludes("--stuck", "--state");
+}
+
+/// Adds a complaint for each invalid argument of `pause`, `resume` and `set-state`.
+inline void check_repair(std::string_view command, const data_options& o,
+                         std::vector<std::string>& found) {
+  // An unset variable in a script must not pause all kinds.
+  if (o.kind.empty() || o.name == "")
+    found.emplace_back("KIND and NAME must not be empty");
+  if (o.name && o.prefix)
+    found.push_back(std::string{command} + " takes either NAME or --prefix");
+  if (command == "set-state" && (!o.name || o.state.value_or("").empty()))
+    found.emplace_back("set-state needs KIND, NAME and JSON");
+}
+
 /// Replaces the escapes in the arguments, and adds a complaint for each invalid argument.
 inline void read_data_arguments(std::string_view command, data_options& o, bool is_escaped,
                                 std::vector<std::string>& found) {
   // nodectl prints KIND/NAME and KIND/MESSAGE, so it also takes both.
+  if (command == "set-state" && !o.state && o.kind.find('/') != std::string::npos)
+    o.state = std::exchange(o.name, {});
   if (const auto slash = o.kind.find('/'); slash != std::string::npos && !o.name && !o.prefix) {
     (command == "actors" ? o.prefix : o.name) = o.kind.substr(slash + 1);
     o.kind.erase(slash);
@@ -176,6 +234,8 @@ inline void read_data_arguments(std::string_view command, data_options& o, bool 
       unescape(**text, found);
   if ((o.kind + (command == "send" ? o.request : "")).find('/') != std::string::npos)
     found.emplace_back("KIND and MESSAGE must have no slash");
+  if (command == "pause" || command == "resume" || command == "set-state")
+    check_repair(command, o, found);
   // HTTP drops the spaces around a header, and an unset variable must not remove the key.
   if (o.key && (o.key->empty() || std::ranges::any_of(*o.key, [](unsigned char c) {
                   return c <= ' ' || c > '~';

@@ -61,6 +61,37 @@ namespace nodectl {
   return printable(type.empty() ? "(not described)" : type) + ' ' + value_text(message, "fields");
 }
 
+/// Returns the arguments of `resume` for a pause, or for the fields of its command.
+[[nodiscard]] inline std::string scope_text(const std::string& address, bool is_prefix) {
+  const auto slash = address.find('/');
+  if (slash == address.npos) // only an application can make such a pause
+    return '\'' + escaped(address) + (is_prefix ? "' as a prefix" : "'");
+  const auto name = escaped(address.substr(slash + 1));
+  return escaped(address.substr(0, slash))
+         + (name.empty() ? "" : (is_prefix ? " --prefix " : " ") + name);
+}
+
+/// Returns the age, the names and the reason of an item of `list_pauses`.
+[[nodiscard]] inline std::string pause_text(const json_tree& pause) {
+  const auto& age = pause["age"].text;
+  const auto member = printable(pause["member"].text);
+  const auto reason = escaped(pause.bytes_in("reason"));
+  return scope_text(pause.bytes_in("name"), pause["is_prefix"].text == "true")
+         + (member.empty() ? "" : " --member " + member) + " ("
+         + printable(age.substr(0, age.find('.'))) + " s ago)"
+         + (reason.empty() ? "" : ": " + reason);
+}
+
+/// `details` is null for a node of release 0.9.0.
+[[nodiscard]] inline std::string timer_text(const json_tree& timer, const json_tree& details) {
+  const bool repeats = !details["period"].text.empty() && details["period"].text != "0";
+  return escaped(timer.bytes_in("key"))
+         + (details["is_set_aside"].text == "true"
+                ? " is set aside as message " + printable(timer["id"].text)
+                : " in " + seconds_in(timer, "left"))
+         + (repeats ? ", every " + seconds_in(details, "period") : "");
+}
+
 [[nodiscard]] inline std::string actor_text(const json_tree& actor) {
   auto host = escaped(actor.bytes_in("host_name"));
   if (host.empty())
@@ -77,8 +108,16 @@ namespace nodectl {
     text += "\naside    " + actor["set_aside"].dump() + ": see nodectl aside";
   if (actor["delayed"].text != "0")
     text += "\ndelayed  " + actor["delayed"].dump() + ", including timers";
-  for (const auto& one : actor["timers"].items)
-    text += "\ntimer    " + escaped(one.bytes_in("key")) + " in " + seconds_in(one, "left");
+  auto details = actor["timer_details"].items;
+  details.resize(actor["timers"].items.size());
+  for (auto next = details.begin(); const auto& one : actor["timers"].items)
+    text += "\ntimer    " + timer_text(one, *next++);
+  if (actor["pause"].is == json_tree::kind::object)
+    text += "\npaused   " + pause_text(actor["pause"]);
+  if (actor["is_on_trial"].text == "true")
+    text += "\non trial while a message that has ended two hosts is set aside";
+  if (actor["has_state"].text == "true" && !actor["digest"].text.empty())
+    text += "\ndigest   " + printable(actor["digest"].text);
   return text + '\n';
 }
 
@@ -91,6 +130,16 @@ namespace nodectl {
   const bool waits = one["waiting"].text != "0";
   return {escaped(one.bytes_in("name")), one["has_state"].text == "true" ? "yes" : "no",
           one["waiting"].dump(), waits ? seconds_in(one, "age") : "-", one["retries"].dump()};
+}
+
+[[nodiscard]] inline std::string state_line(const json_tree& one) {
+  return escaped(one.bytes_in("name")) + "  " + printable(one["digest"].text) + "  "
+         + value_text(one, "state") + '\n';
+}
+
+[[nodiscard]] inline std::vector<std::string> size_row(const json_tree& one) {
+  return {escaped(one.bytes_in("name")), one["state_bytes"].dump(), one["waiting_bytes"].dump(),
+          one["aside_bytes"].dump()};
 }
 
 [[nodiscard]] inline std::vector<std::string> queue_row(const std::string& member,

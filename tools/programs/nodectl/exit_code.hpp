@@ -11,7 +11,7 @@ enum class exit_code : int {
   no = 1,            ///< rejected, nothing changed; `safe-to-stop`: no
   bad_options = 2,   ///< the options are invalid, and no request was sent
   unknown = 3,       ///< no node replied, or the outcome is unknown
-  unmet = 4,         ///< the key does not exist, or lacks the required revision
+  unmet = 4,         ///< the key does not exist, or lacks the required revision or digest
   weakened = 5,      ///< `health`: the cluster has a leader, but a weak member or too many sessions
   no_leader = 6,     ///< `health`: the cluster has no leader
   reader_left = 141, ///< the reader of the standard output has closed its pipe

@@ -24,10 +24,12 @@ namespace nodectl {
 
 [[nodiscard]] inline std::string history_line(const json_tree& one) {
   const auto actor = one.bytes_in("actor");
+  const auto why_void = one.bytes_in("not_applied");
   return one["index"].dump() + (one["may_be_older"].text == "true" ? " <" : "  ")
          + printable(one["time"].text) + "  " + escaped(one.bytes_in("sender")) + "  "
          + printable(one["request"].text) + (actor.empty() ? "" : " @" + escaped(actor)) + ' '
-         + value_text(one, "fields");
+         + value_text(one, "fields")
+         + (why_void.empty() ? "" : "  NOT APPLIED: " + escaped(why_void));
 }
 
 /// Begins at the node with the longest history. The other nodes add the entries that it lacks.
@@ -79,6 +81,9 @@ private:
         err_ << "nodectl: the kept history begins with entry " << first << '\n';
       else if (first > from_)
         gaps_ += ' ' + std::to_string(from_) + " to " + std::to_string(first - 1) + ',';
+      if (page["has_outcomes"].text == "false" && !std::exchange(has_warned_, true))
+        err_ << "nodectl: the state machine of " << at
+             << " did not reply, so results without an effect have no mark\n";
       for (const auto& one : page["items"].items) {
         out_ << (told_.keys.as_json ? one.dump() : history_line(one)) << '\n';
         has_printed_ = true;
@@ -125,6 +130,7 @@ private:
   std::string gaps_;
   bool has_begun_ = false;
   bool has_printed_ = false;
+  bool has_warned_ = false;
   bool is_complete_ = false; ///< the last page was the end of its node's history
 };
 

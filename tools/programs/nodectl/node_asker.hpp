@@ -22,12 +22,14 @@ public:
   node_asker(admin_client& nodes, std::ostream& err) : nodes_{nodes}, err_{err} {}
 
   /// Returns the reply of the first node that executes the request. Prints the complaints if a node
-  /// rejects the request, or if no node executes it.
+  /// rejects the request, or if no node executes it. It also returns a failure that `expects`
+  /// accepts.
   [[nodiscard]] tl::expected<reply, exit_code> ask(const std::vector<std::string>& places,
-                                                   const request& what) {
+                                                   const request& what,
+                                                   bool (*expects)(const reply&) = nullptr) {
     for (const auto& at : places) {
       auto got = nodes_.ask(at, what);
-      if (got.succeeded()) {
+      if (got.succeeded() || (expects && expects(got))) {
         forget_complaints();
         return got;
       }

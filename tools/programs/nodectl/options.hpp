@@ -112,6 +112,8 @@ EXAMPLES
   nodectl --admin 127.0.0.1:9081 call mails.count key=mail
   nodectl --admin 127.0.0.1:9081 actor order acme/42
   nodectl --admin 127.0.0.1:9081 --token-file admin.token revive --all
+  nodectl --admin 127.0.0.1:9081 --token-file admin.token pause order --prefix acme/
+  nodectl --admin 127.0.0.1:9081 actors order --state --json | jq .state
   nodectl --http 127.0.0.1:8081,127.0.0.1:8082 put colors/apple red
   nodectl --http 127.0.0.1:8081 get logo > logo.png
   nodectl --http 127.0.0.1:8081,127.0.0.1:8082 watch --initial colors/
@@ -121,8 +123,9 @@ EXIT STATUS
   1   Rejected, and nothing changed. For safe-to-stop: no. For verify: the file is unusable.
   2   The options are invalid. No request was sent.
   3   No node replied, or the outcome is unknown. Admin requests can be repeated safely,
-      except for call and send.
-  4   The key, actor or message does not exist, or --if-revision does not hold.
+      except for call and send. For pause and erase-actors: the work is incomplete.
+  4   The key, actor, message or pause does not exist, or --if-revision or --if-digest
+      does not hold.
   5   For health: the cluster has a leader, but a member is silent or not ready, or
       over 80 % of the sessions are open.
   6   For health: the cluster has no leader.
@@ -464,6 +467,7 @@ inline void add_file_commands(CLI::App& app, options& o) {
   detail::add_file_commands(app, o);
   detail::add_key_commands(app, o.keys, o.count);
   detail::add_data_commands(app, o.data, o.keys);
+  detail::add_repair_commands(app, o.data, o.keys);
   detail::add_history(app, o.data, o.keys);
   detail::add_topic_commands(app, o.data, o.keys);
   app.footer(std::string{detail::footer});
