@@ -184,6 +184,20 @@ groups:
         annotations:
           summary: "A message in {{ $labels.job }} has waited for {{ humanizeDuration $value }}. The query list_oldest names its actor."
 
+      # It replaces UnderstudyOldMessage for paused names. The cluster itself pauses a name after crashes.
+      - alert: UnderstudyActorsPaused
+        expr: max by (job, member) (understudy_structure_used{structure="mailboxes",resource="oldest_pause_seconds"}) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "Named actors of {{ $labels.job }} have been paused for {{ humanizeDuration $value }}. See nodectl status for the reason, and resume them."
+
+      - alert: UnderstudyLargeState
+        expr: max by (job, member) (understudy_structure_used{structure="mailboxes",resource="large_states"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} states of named actors near state_bytes_max. See nodectl actors --largest."
+
       - alert: UnderstudyLimitNear
         expr: max by (job, member, structure, resource) (understudy_structure_used / understudy_structure_limit) > 0.8
         for: 5m

@@ -432,6 +432,42 @@ tests:
             exp_annotations:
               summary: A message in understudy has waited for 6m 0s. The query list_oldest names its actor.
 
+  - name: a paused backlog fires only the alert for its pause
+    interval: 1m
+    input_series:
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="hosts"}', values: 3x10}
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="waiting"}', values: 5000x10}
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="oldest_seconds"}', values: 0x10}
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="pauses"}', values: 1x10}
+      - {series: 'understudy_structure_limit{job="understudy",instance="a",structure="mailboxes",resource="pauses"}', values: 1024x10}
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="oldest_pause_seconds"}', values: 0+60x10}
+    alert_rule_test:
+      - {alertname: UnderstudyActorsPaused, eval_time: 5m, exp_alerts: []}
+      - alertname: UnderstudyActorsPaused
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: Named actors of understudy have been paused for 6m 0s. See nodectl status for the reason, and resume them.
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="UnderstudyActorsPaused"}', value: 1}
+
+  - name: a state near its limit fires after a minute
+    interval: 1m
+    input_series:
+      - {series: 'understudy_structure_used{job="understudy",instance="a",structure="mailboxes",resource="large_states"}', values: 0 2x5}
+    alert_rule_test:
+      - {alertname: UnderstudyLargeState, eval_time: 1m, exp_alerts: []}
+      - alertname: UnderstudyLargeState
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy}
+            exp_annotations:
+              summary: understudy has 2 states of named actors near state_bytes_max. See nodectl actors --largest.
+
   - name: failed jobs and a near limit each fire once for all nodes
     interval: 1m
     input_series:
