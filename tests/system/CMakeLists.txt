@@ -75,6 +75,12 @@ target_link_libraries(bad_day_service PRIVATE understudy::compiled_service)
 understudy_test(service.bad_day
   "${tests}/service/bad_day" $<TARGET_FILE:bad_day_service> ${nodectl})
 
+add_executable(repairs_service "${tests}/service/repairs_service.cpp")
+understudy_program(repairs_service understudy_public_code)
+target_link_libraries(repairs_service PRIVATE understudy::compiled_service)
+understudy_test(service.repairs
+  "${tests}/service/repairs" $<TARGET_FILE:repairs_service> ${nodectl})
+
 add_executable(overload_service "${tests}/service/overload_service.cpp")
 understudy_program(overload_service understudy_public_code)
 target_link_libraries(overload_service PRIVATE understudy::compiled_service)

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The service of the test `repairs`: devices with the bugs of docs/operating/data.md.
+// With OLD_MAILBOXES in its environment, it uses version 4 of `mailboxes`.
+
+#include <understudy/named.hpp>
+#include <understudy/service.hpp>
+#include <understudy/structures/combined.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdlib>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace structures = understudy::structures;
+using namespace std::chrono_literals;
+
+struct device {
+  static constexpr std::string_view kind_name = "device";
+  struct report {
+    using reply = int;
+    bool online = true;
+    bool has_sensor = true;
+  };
+  struct ping {
+    std::string peer;
+  };
+  struct upload {};
+  struct record {
+    std::size_t bytes = 0;
+  };
+  struct roll_out {};
+  struct arm {};
+  struct calibrate {};
+  using messages = understudy::commands<report, ping, upload, record, roll_out, arm, calibrate>;
+  using self = structures::named<device>;
+
+  static structures::kind_options hosting() { return {.attempts = 1}; }
+
+  int handle(const report& what) {
+    if (!what.has_sensor)
+      std::_Exit(9);
+    online = what.online;
+    return ++reports;
+  }
+
+  void handle(const ping& what, const self& me) {
+    ++reports;
+    me.send(what.peer, ping{std::string{me.name()}});
+  }
+
+  static caf::result<void> handle(upload, const self& me) { return me.retry_later(1s); }
+
+  void handle(const record& what) { log.append(what.bytes, 'x'); }
+
+  void handle(roll_out, const self& me) {
+    for (int i = 0; i < 150; ++i)
+      me.send("new/" + std::to_string(i), report{});
+    ++reports;
+  }
+
+  static void handle(arm, const self& me) {
+    me.set_timer("calibration", calibrate{}, 0s);
+    me.set_periodic_timer("check", report{}, 1h);
+  }
+
+  static void handle(calibrate) { throw std::runtime_error{"the database is down"}; }
+
+  bool online = false;
+  int reports = 0;
+  std::string log;
+};
+
+/// No host runs this kind, so the version of its added field is never in use.
+struct gauge {
+  static constexpr std::string_view kind_name = "gauge";
+  struct reset {};
+  using messages = understudy::commands<reset>;
+  struct range {
+    int low = 0;
+    int high = 0;
+  };
+
+  std::vector<range> ranges;
+  std::string unit;
+  using added = understudy::added_fields<2, &gauge::unit>;
+};
+
+struct actors : understudy::as_member<1, structures::mailboxes, 5> {};
+
+struct fleet : understudy::combined<fleet, actors> {
+  /// Stores 1,000 states without their handlers.
+  struct fill {
+    using reply = bool;
+    int first = 0;
+  };
+  using commands = understudy::commands<fill>;
+
+  static bool apply(const fill& what, transaction& all) {
+    const auto state = structures::mail::encode_state(device{});
+    for (int i = what.first; i < what.first + 1'000; ++i)
+      all.apply<actors>(structures::mail::set_state{"device", "many/" + std::to_string(i), state});
+    return true;
+  }
+};
+
+struct old_actors : understudy::as_member<1, structures::mailboxes, 4> {};
+struct old_fleet : understudy::combined<old_fleet, old_actors> {};
+
+UNDERSTUDY_MESSAGES_OF(fleet_messages, fleet, device)
+
+namespace {
+
+template <class M> int run(int argc, char** argv) {
+  understudy::service_options options;
+  options.admin.api = understudy::describe<M, device, gauge>(understudy::json_form::readable);
+  const auto start = [](understudy::service<M>& here) { here.template host<device>(); };
+  return understudy::run_service<M>(argc, argv, start, options);
+}
+
+} // namespace
+
+int main(int argc, char** argv) {
+  return std::getenv("OLD_MAILBOXES") ? run<old_fleet>(argc, argv) : run<fleet>(argc, argv);
+}
