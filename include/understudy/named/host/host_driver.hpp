@@ -94,6 +94,8 @@ public:
   [[nodiscard]] virtual detail::lease_state lease() const = 0;
 
   virtual void warn(const std::string& text) = 0;
+  /// Returns the name of a message's type for the log, or an empty text.
+  [[nodiscard]] virtual std::string type_of(const timed_work& /*message*/) const { return {}; }
   /// Replaces the host's remarks in the status of its node.
   virtual void show(const std::vector<std::string>& /*remarks*/) {}
   /// Reports the number of the host's slots.

@@ -132,8 +132,9 @@ public:
   }
 
   void warn_of(const active_name& one, const std::string& text) {
-    in_.driver.warn("message " + std::to_string(one.current->work.id.value) + " to " + one.name
-                    + " " + text);
+    const auto type = in_.driver.type_of(one.current->work);
+    in_.driver.warn("message " + std::to_string(one.current->work.id.value)
+                    + (type.empty() ? "" : " (" + type + ")") + " to " + one.name + " " + text);
   }
 
   // -- actors -------------------------------------------------------------------------------------
