@@ -24,6 +24,7 @@
 #include <understudy/fanout/feed/compiled/topic_feed_engine.hpp>
 #include <understudy/named/bench/bench_engine.hpp>
 #include <understudy/named/compiled/mail_messages_engine.hpp>
+#include <understudy/named/handler_calls_engine.hpp>
 #include <understudy/named/named_client_engine.hpp>
 #include <understudy/named/named_host_engine.hpp>
 #include <understudy/start/node_body_engine.hpp>

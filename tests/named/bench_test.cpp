@@ -275,7 +275,7 @@ TEST_CASE("the bench sets a failing message aside, and a mended host runs it aft
   REQUIRE(bench.advance(1s + 5s));
   const auto aside = bench.aside().value();
   REQUIRE(aside.size() == 1);
-  CHECK(aside[0].reason == "its last attempt has failed: out of ink");
+  CHECK(aside[0].reason == "its last attempt has failed: out of ink (std::runtime_error)");
   REQUIRE(bench.host({acting([](const auto& me) { me.state().sum = 9; })}));
   CHECK(bench.submit(mailboxes::revive{aside[0].id}) == true);
   CHECK(sum_of(bench, "a") == 9);

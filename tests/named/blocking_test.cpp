@@ -306,7 +306,7 @@ TEST_CASE("a blocking handler on the bench replies, refuses, defers and fails as
   CHECK(ending([](const auto&) -> int { refuse("closed"); }) == "closed");
   CHECK(ending([](const auto&) -> int {
           throw std::runtime_error{"broken"};
-        }).ends_with("its last attempt has failed: broken"));
+        }).ends_with("its last attempt has failed: broken (std::runtime_error)"));
   CHECK(ending([](const auto& me) -> caf::result<int> {
           if (me.tries() < 3)
             return me.retry_later(1s);

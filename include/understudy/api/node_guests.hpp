@@ -31,10 +31,11 @@ public:
   using debug_sink = std::function<void(
       std::string_view event, std::initializer_list<std::pair<std::string_view, std::string>>)>;
 
-  /// Both fields are empty outside a service.
+  /// All fields are empty outside a service.
   struct service_terms {
     std::optional<interval> stop_limit = {};
     debug_sink debug = {}; ///< set only at the level `debug`
+    bool no_host = false;
   };
 
   /// A helper that needs time to stop.

@@ -9,6 +9,7 @@
 #include <understudy/named/blocking_pool.hpp>
 #include <understudy/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
+#include <understudy/named/open_calls.hpp>
 #include <understudy/named/serving_actor.hpp>
 
 #include <atomic>
@@ -28,34 +29,47 @@ struct served_kind {
   hosted_kind given;
   std::shared_ptr<kind_counts> counts;
   std::shared_ptr<blocking_pool> pool;
+  std::shared_ptr<const std::vector<std::string>> type_names; ///< of its messages
+
+  [[nodiscard]] const char* type_of(const mail::timed_work& what) const {
+    const auto parts = wire::split_request(what.body.view());
+    return parts && parts->tag < type_names->size() ? (*type_names)[parts->tag].c_str() : "unknown";
+  }
 };
 
 using served_kinds = std::map<std::string, served_kind, std::less<>>;
 
-/// Without `has_threads`, blocking handlers run in the thread of their actor.
+/// Without `has_threads`, the caller runs the blocking handlers, and their number has no limit.
 [[nodiscard]] inline served_kinds serve_kinds(caf::actor_system& system,
                                               const std::vector<hosted_kind>& kinds,
                                               bool has_threads, const log_sink& warn = {}) {
   served_kinds all;
   for (const auto& one : kinds) {
     const auto counts = std::make_shared<kind_counts>();
-    blocking_pool::terms terms{.threads_max = one.options.threads_max, .has_threads = has_threads};
+    blocking_pool::terms terms{.threads_max = has_threads ? one.options.threads_max : SIZE_MAX,
+                               .has_threads = has_threads};
     if (warn)
       terms.on_lack = [warn, name = one.name](std::size_t threads) {
         warn("the process is at its limit of threads, so the kind " + name + " has only "
              + std::to_string(threads) + " and its blocking handlers wait: raise that limit");
       };
     const std::shared_ptr<std::atomic<std::size_t>> used{counts, &counts->blocking};
-    all[one.name] = {one, counts, std::make_shared<blocking_pool>(system, terms, used)};
+    const auto names = std::make_shared<std::vector<std::string>>();
+    for (const auto* type : one.messages)
+      names->push_back(understudy::detail::readable_name(*type));
+    all[one.name] = {one, counts, std::make_shared<blocking_pool>(system, terms, used), names};
   }
   return all;
 }
 
 class actor_activation final : public mail::activation {
 public:
-  /// `kind` must outlive this object.
-  actor_activation(caf::actor actor, const served_kind& kind)
-      : actor_{std::move(actor)}, serving_{*caf::actor_cast<serving_actor*>(actor_)}, kind_{kind} {
+  using task_runner = std::function<void(std::function<void()>)>;
+
+  /// `kind` must outlive this object. `runner` takes the place of the pool's threads.
+  actor_activation(caf::actor actor, const served_kind& kind, task_runner runner = {})
+      : actor_{std::move(actor)}, serving_{*caf::actor_cast<serving_actor*>(actor_)}, kind_{kind},
+        runner_{std::move(runner)} {
     ++kind_.counts->actors;
   }
   actor_activation(const actor_activation&) = delete;
@@ -68,6 +82,8 @@ public:
     understudy::detail::kill_urgently(forget_type(actor_));
     if (const auto in_use = place_.lock())
       in_use->abandon();
+    if (serving_.link->message != 0)
+      serving_.link->calls->stop();
   }
 
   void handle(const mail::timed_work& what, std::uint32_t version) override {
@@ -76,7 +92,9 @@ public:
       serving_.link->has_doubted = false;
     }
     post_from_outside(forget_type(actor_),
-                      actor_task{[&to = serving_, what, version] { to.handle(what, version); }});
+                      actor_task{[&to = serving_, what, type = kind_.type_of(what), version] {
+                        to.handle(what, type, version);
+                      }});
   }
 
   [[nodiscard]] bool take_thread() override {
@@ -84,8 +102,10 @@ public:
     if (!place)
       return false;
     place_ = place;
-    const auto run = [place](std::function<void()> task) {
-      place->run([place, task = std::move(task)] { task(); });
+    serving_.link->calls->use(place);
+    const auto run = [place, runner = runner_](std::function<void()> task) {
+      auto holding = [place, task = std::move(task)] { task(); };
+      runner ? runner(std::move(holding)) : place->run(std::move(holding));
     };
     serving_.link->clock.reset();
     serving_.link->grant.exchange(thread_grant::thread{run, place->stop_token()});
@@ -102,12 +122,17 @@ public:
   [[nodiscard]] bool has_doubted() const override { return serving_.link->has_doubted; }
   void end_doubt() override { serving_.link->is_doubted = false; }
 
+  [[nodiscard]] mail::address awaited() const override {
+    return serving_.link->calls->awaited(serving_.link->message);
+  }
+
   void stop() override { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
 
 private:
   caf::actor actor_;
   serving_actor& serving_;
   const served_kind& kind_;
+  task_runner runner_;
   std::weak_ptr<blocking_pool::place> place_;
   bool is_new_ = true;
 };

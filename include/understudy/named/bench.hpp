@@ -86,9 +86,9 @@ namespace understudy::testing {
 /// Runs the real handlers, host and state machine in the caller's thread. `M` is `mailboxes`, or a
 /// combined machine. `Boxes` is the tag of its `mailboxes`, by default the first such member.
 ///
-/// Each call returns when all further work waits for a later time. Only `advance`, `request` and
-/// `wait_for_change` move the time. After an exception of `M`, or beyond `steps_max`, all calls
-/// fail with that reason.
+/// Each call returns when all further work waits for a later time. Only `advance`, `request`,
+/// `wait_for_change` and a handler that waits in `named::request` move the time. After an exception
+/// of `M`, or beyond `steps_max`, all calls fail with that reason.
 template <state_machine M = structures::mailboxes, class Boxes = void> class actor_bench {
 public:
   /// `first` is the state machine with which nodes start.

@@ -33,7 +33,7 @@ public:
     explicit place(std::shared_ptr<blocking_pool> in) : in_{std::move(in)} {}
     place(const place&) = delete;
     place& operator=(const place&) = delete;
-    ~place() { in_->release(is_abandoned_); }
+    ~place() { in_->release(is_abandoned_, waits_ > 0); }
 
     /// `task` must own this place.
     void run(std::function<void()> task) const { in_->run(std::move(task)); }
@@ -46,8 +46,23 @@ public:
         in_->abandon(stop_);
     }
 
+    /// Counts a request whose target needs a thread of this pool. Returns true if each thread now
+    /// has such a request.
+    [[nodiscard]] bool begin_wait() {
+      const std::lock_guard lock{in_->crew_->mutex};
+      in_->waiting_ += waits_++ == 0 ? 1 : 0;
+      return in_->waiting_
+             >= (in_->has_refused_ ? in_->crew_->places->load() : in_->terms_.threads_max);
+    }
+
+    void end_wait() {
+      const std::lock_guard lock{in_->crew_->mutex};
+      in_->waiting_ -= --waits_ == 0 ? 1 : 0;
+    }
+
   private:
     std::shared_ptr<blocking_pool> in_;
+    std::size_t waits_ = 0; ///< the mutex of the crew protects it
     std::stop_source stop_;
     std::atomic<bool> is_abandoned_ = false;
   };
@@ -55,7 +70,7 @@ public:
   struct terms {
     std::size_t threads_max = 1;
     interval idle_limit = std::chrono::seconds{10}; ///< time without a task until a thread ends
-    bool has_threads = true;                        ///< false: a task runs in its caller's thread
+    bool has_threads = true; ///< false: a place only counts, and cannot `run`
     /// Takes the number of threads when the process has no further one, at most once a minute.
     std::function<void(std::size_t)> on_lack = {};
   };
@@ -168,8 +183,6 @@ private:
   }
 
   void run(std::function<void()> task) {
-    if (!terms_.has_threads)
-      return task();
     const std::lock_guard lock{crew_->mutex};
     crew_->tasks.push_back(std::move(task));
     crew_->has_task.notify_one();
@@ -186,10 +199,11 @@ private:
     stop.request_stop();
   }
 
-  void release(bool was_abandoned) {
+  void release(bool was_abandoned, bool was_waiting) {
     std::unique_lock lock{crew_->mutex};
     --*crew_->places;
     abandoned_ -= was_abandoned ? 1 : 0;
+    waiting_ -= was_waiting ? 1 : 0;
     const auto waiter = std::exchange(has_refused_, false) ? forget_type(waiter_) : nullptr;
     lock.unlock();
     post_from_outside(waiter, actor_task{[] {}});
@@ -201,6 +215,7 @@ private:
   // The mutex of the crew protects the next fields.
   caf::actor_addr waiter_;
   std::size_t abandoned_ = 0; ///< places
+  std::size_t waiting_ = 0;   ///< places
   bool has_refused_ = false;  ///< no place has become free since `reserve` has failed
   clock::time_point warns_at_;
 };

@@ -7,6 +7,7 @@
 #include <understudy/api/member_route.hpp>
 #include <understudy/api/node_body.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
+#include <understudy/core/tools/handler_trace.hpp>
 #include <understudy/named/host/host_driver.hpp>
 
 #include <algorithm>
@@ -18,6 +19,7 @@
 #include <optional>
 #include <stop_token>
 #include <utility>
+#include <vector>
 
 namespace understudy::structures::detail {
 
@@ -99,9 +101,10 @@ struct field_resets {
   }
 };
 
-/// Only the fields from `is_discarded` on change.
-struct host_link {
-  mail::address name;
+class open_calls;
+
+/// Only the open message and the fields from `is_discarded` on change.
+struct host_link : understudy::detail::handler_trace {
   fencing_token token;
   singleton_lease lease;
   std::pair<const node_body*, understudy::detail::member_route> source;
@@ -110,11 +113,24 @@ struct host_link {
   std::function<void(const std::string&)> warn = {};
   bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
   field_resets resets = {};
+  std::shared_ptr<open_calls> calls = nullptr;
   std::atomic<bool> is_discarded = false;
   std::atomic<bool> is_doubted = false;  ///< a silent host may still run this name
   std::atomic<bool> has_doubted = false; ///< `is_sole` has shown that to the open message
   handler_clock clock = {};
   thread_grant grant = {};
+  /// The positions of the messages with blocking handlers. Only the actor uses them.
+  std::vector<std::size_t> blocking_tags = {};
+
+  /// Returns the actor whose message is open in the calling thread, or null.
+  [[nodiscard]] static host_link* of_this_thread() {
+    auto* running = understudy::detail::handler_scope::running();
+    return running && running->message != 0 ? static_cast<host_link*>(running) : nullptr;
+  }
+
+  [[nodiscard]] bool is_blocking(std::size_t tag) const {
+    return std::find(blocking_tags.begin(), blocking_tags.end(), tag) != blocking_tags.end();
+  }
 
   [[nodiscard]] bool is_held() const { return !is_discarded && lease.is_held(); }
 

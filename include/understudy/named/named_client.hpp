@@ -57,7 +57,7 @@ class shared_sender;
 [[nodiscard]] UNDERSTUDY_SEAM std::shared_ptr<shared_sender>
 sender_for(caf::actor_system& system, const caller<mailboxes>& from);
 
-/// See `mail::sender::add`. `then` runs in the sender's thread, unless `what` is an error.
+/// See `mail::sender::add`. `then` runs in the sender's thread, unless it gets a refusal at once.
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
@@ -180,6 +180,10 @@ template <actor_kind K> using named_actor = typename detail::kind_interface<K>::
 ///
 /// A client, its actors and its open calls are handles of their node or client. Every call is
 /// thread-safe and non-blocking. Each `async_` function takes a callback or a coroutine.
+///
+/// A handler should prefer `named::request`, because each of its attempts sends a new message here.
+/// Its calls end when its attempt is discarded. Its requests are refused if they go to its own
+/// name, or if they need a thread of its kind while all other threads wait for such requests.
 class named_client {
 public:
   /// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine.

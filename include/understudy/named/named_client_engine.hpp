@@ -12,6 +12,7 @@
 #include <understudy/named/calls/reader_check.hpp>
 #include <understudy/named/calls/sender.hpp>
 #include <understudy/named/named_client.hpp>
+#include <understudy/named/open_calls.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/structures/mailboxes/stored_kinds.hpp>
@@ -167,12 +168,66 @@ UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from
       });
 }
 
+[[nodiscard]] inline failure waits_for_itself(const mail::address& name) {
+  return {errc::rejected, name + " would wait for itself: use named::send"};
+}
+
+/// Returns `then` for a message that a handler sends. `then` gets `outcome_unknown` as soon as the
+/// host discards that attempt, but the message continues.
+[[nodiscard]] inline result_taker<bytes> ending_with_attempt(shared_sender& by, host_link& sender,
+                                                             open_calls::wait wait,
+                                                             result_taker<bytes> then) {
+  struct open_call {
+    open_calls::wait wait;
+    result_taker<bytes> then;
+    std::optional<std::stop_callback<std::function<void()>>> on_stop = {};
+
+    void end(expected<bytes> got) {
+      wait = {};
+      if (const auto once = std::exchange(then, nullptr))
+        once(std::move(got));
+    }
+  };
+  const std::shared_ptr<open_call> call{
+      new open_call{std::move(wait), by.guarded(std::move(then))}};
+  const auto give_up = [weak = std::weak_ptr{call}](sender_actor&) {
+    if (const auto open = weak.lock())
+      open->end(fail(errc::outcome_unknown, "the handler's attempt has ended before the reply"));
+  };
+  call->on_stop.emplace(sender.calls->stop_token(sender), [weak = by.weak_from_this(), give_up] {
+    if (const auto own = weak.lock())
+      own->sending.post(give_up);
+  });
+  return [call](expected<bytes> got) { call->end(std::move(got)); };
+}
+
+/// Refuses the request of a handler if its reply could never come.
+[[nodiscard]] inline expected<open_calls::wait> admit_request(shared_sender& by, host_link& sender,
+                                                              const mail::letter& what) {
+  const bool is_of_host = sender.source == by.source;
+  if (is_of_host && what.to == sender.name)
+    return tl::unexpected{waits_for_itself(what.to)};
+  auto wait = sender.calls->begin_wait(sender, what, is_of_host);
+  if (wait.fills_pool)
+    return fail(errc::overloaded,
+                what.to
+                    + " needs a thread of its kind, but all of them wait for such "
+                      "requests: use me.request, or raise threads_max");
+  return wait;
+}
+
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
                                  understudy::detail::http_caller http, bool is_plain_send) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
+  if (auto* sender = is_plain_send ? nullptr : host_link::of_this_thread()) {
+    auto wait = wants_answer ? admit_request(by, *sender, *what) : open_calls::wait{};
+    if (!wait)
+      return then(tl::unexpected{std::move(wait.error())});
+    then = ending_with_attempt(by, *sender, std::move(*wait), std::move(then));
+  }
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
                    http = std::move(http), is_plain_send,
                    types = by.source.first->accepts_types() ? nullptr : types,
@@ -188,7 +243,10 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   what->timeout = timeout;
-  by.reading.post([asked = std::move(*what), stop, own = by.shared_from_this(),
+  auto* handler = stop.stop_possible() ? nullptr : host_link::of_this_thread();
+  by.reading.post([asked = std::move(*what),
+                   stop = handler ? handler->calls->stop_token(*handler) : stop,
+                   own = by.shared_from_this(),
                    guarded = by.guarded(std::move(then))](reader_actor& in) mutable {
     const auto on_stop
         = std::make_shared<std::optional<std::stop_callback<std::function<void()>>>>();
@@ -242,7 +300,7 @@ public:
       return static_cast<enqueue_result>(true);
     }
     if (letter && what->mid.is_request() && serves(what->sender, letter->to))
-      letter = fail(errc::rejected, letter->to + " would wait for itself: use named::send");
+      letter = tl::unexpected{waits_for_itself(letter->to)};
     const bool wants_answer = what->sender && (what->mid.is_request() || decode);
     send_letter(*by_, std::move(letter), wants_answer, timeout_,
                 responder{what->sender, what->mid, wants_answer ? decode : nullptr}, {}, types, {},

@@ -124,7 +124,8 @@ private:
 };
 
 /// Runs a share of the named actors in this process. The messages of a kind that the host lacks
-/// wait. A service is not ready while the cluster refuses its host.
+/// wait. A service is not ready while the cluster refuses its host. With
+/// `service_options::no_host`, the host stays idle, and gets no names.
 ///
 /// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine. Fails
 /// with `invalid_option`.

@@ -9,6 +9,7 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/following/actor/driving_actor.hpp>
 #include <understudy/named/actor_activation.hpp>
+#include <understudy/named/handler_calls_engine.hpp>
 #include <understudy/named/host/host.hpp>
 #include <understudy/named/host_terms.hpp>
 #include <understudy/named/named_host.hpp>
@@ -81,31 +82,30 @@ struct host_plan {
   mail::host_terms terms;
   log_sink warn = {};
   understudy::detail::node_guests::debug_sink debug = {};
+  bool stays_idle = false; ///< the host never joins, but its node still checks the kinds
+  std::shared_ptr<call_port> port
+      = std::make_shared<cluster_port>(source.body->system, source, terms.handle_limit);
   std::shared_ptr<std::atomic<std::uint64_t>> lapses
       = std::make_shared<std::atomic<std::uint64_t>>(0);
   std::shared_ptr<host_admission> admission = std::make_shared<host_admission>();
 };
 
 /// Writes the line of one attempt.
-inline void log_attempt(const host_plan& plan, const hosted_kind& kind, const mail::timed_work& of,
+inline void log_attempt(const host_plan& plan, const served_kind& kind, const mail::timed_work& of,
                         const attempt_record& what) {
   const auto in_ms = [](interval time) {
     const auto micros = time / std::chrono::microseconds{1};
     return std::to_string(micros / 1'000) + "." + std::to_string(1'000 + micros % 1'000).substr(1);
   };
-  const auto parts = wire::split_request(of.body.view());
-  const bool is_known = parts && parts->tag < kind.messages.size();
   const auto outcome = attempt_outcome_names[static_cast<std::size_t>(what.outcome)];
-  plan.debug("attempt",
-             {{"name", of.of.name},
-              {"type", is_known ? understudy::detail::readable_name(*kind.messages[parts->tag])
-                                : "unknown"},
-              {"id", std::to_string(of.id.value)},
-              {"try", std::to_string(of.failures + of.deferrals + 1)},
-              {"wait_ms", in_ms(what.waited)},
-              {"handler_ms", in_ms(what.handled)},
-              {"commit_ms", in_ms(what.committed)},
-              {"outcome", std::string{outcome}}});
+  plan.debug("attempt", {{"name", of.of.name},
+                         {"type", kind.type_of(of)},
+                         {"id", std::to_string(of.id.value)},
+                         {"try", std::to_string(of.failures + of.deferrals + 1)},
+                         {"wait_ms", in_ms(what.waited)},
+                         {"handler_ms", in_ms(what.handled)},
+                         {"commit_ms", in_ms(what.committed)},
+                         {"outcome", std::string{outcome}}});
 }
 
 /// Exists for one lease. An exit message makes it hand over its names.
@@ -172,7 +172,7 @@ private:
   std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
     const auto tell = teller();
     const std::shared_ptr<host_link> link{
-        new host_link{what.name, what.token, lease_, source.id()}};
+        new host_link{{what.name}, what.token, lease_, source.id()}};
     link->report = [this, tell, number = what.number](mail::timed_result ended) {
       tell([this, number, ended = std::move(ended)]() mutable {
         host_->on_handled(number, std::move(ended), clock().now());
@@ -188,6 +188,7 @@ private:
       tell([=, this] { host_->on_reset(type, version); });
     };
     const auto& kind = kind_of(what.name);
+    link->calls = std::make_shared<open_calls>(plan_->port, kind.type_names);
     const auto actor
         = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor(
@@ -205,6 +206,10 @@ private:
   [[nodiscard]] lease_state lease() const override { return {lease_.time_left(), *plan_->lapses}; }
 
   void warn(const std::string& text) override { plan_->warn(text); }
+
+  [[nodiscard]] std::string type_of(const mail::timed_work& message) const override {
+    return kind_of(message.of.name).type_of(message);
+  }
 
   void show(const std::vector<std::string>& remarks) override {
     if (source.body)
@@ -227,7 +232,7 @@ private:
     const auto& kind = kind_of(of.of.name);
     kind.counts->add(of, what);
     if (plan_->debug)
-      log_attempt(*plan_, kind.given, of, what);
+      log_attempt(*plan_, kind, of, what);
   }
 
   void on_unfit(unfitness why) override {
@@ -315,6 +320,8 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
                            const lease_link& own) {
   const auto& admission = plan->admission;
   const bool joins = call.what == lease_call::kind::ask;
+  if (joins && plan->stays_idle)
+    return own.refuse_call({errc::busy, "this service runs no host"});
   if (joins && admission->is_unfit)
     return own.refuse_call({errc::rejected, "this process cannot run actors"});
   if (joins && admission->has_stalled) {
@@ -373,7 +380,12 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
                                                     serve_kinds(system, kinds, true, warn),
                                                     std::move(*terms),
                                                     warn,
-                                                    service.debug});
+                                                    service.debug,
+                                                    service.no_host});
+  if (plan->stays_idle) {
+    plan->admission->on_join({});
+    from.body().note_host(plan.get(), {}, plan->terms.has_one_version);
+  }
   for (const auto& [name, one] : plan->kinds)
     plan->admission->pools.push_back(one.pool);
   guests.add(std::shared_ptr<const understudy::detail::node_guests::condition>{

@@ -2,13 +2,14 @@
 #pragma once
 
 /// \file
-/// Gives the handlers of a named actor their state, and lets them send to other names.
+/// Gives the handlers of a named actor their state, and lets them call other names.
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/machine_type_ids.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/refusal.hpp>
+#include <understudy/named/handler_calls.hpp>
 #include <understudy/named/serving_actor.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/structures/mailboxes/submission.hpp>
@@ -132,6 +133,11 @@ void add_handler(caf::message_handler& all, const Handler& handler,
   [[maybe_unused]] const auto add_for = [&]<class M>(std::type_identity<M>) {
     if constexpr (has_handler<M, Handler>)
       all = all.or_else(caf::message_handler{typed_handler<M>(handler, own)});
+    if constexpr (has_handler<M, Handler> && is_blocking<Handler>)
+      if (constexpr auto tag
+          = understudy::detail::list_traits<commands<Ms...>>::template position<M>;
+          !own->link->is_blocking(tag))
+        own->link->blocking_tags.push_back(tag);
   };
   if constexpr ((has_handler<Ms, Handler> || ...))
     (add_for(std::type_identity<Ms>{}), ...);
@@ -175,6 +181,14 @@ constexpr bool explain_handlers(commands<Ms...>) {
   else
     return false;
 }
+
+/// The handlers of `K` are its member functions, and none of them may block.
+template <class K, class Me, class Messages = typename K::messages>
+inline constexpr bool never_blocks = false;
+template <class K, class Me, class... Ms>
+  requires(!requires { typename K::blocking; })
+inline constexpr bool never_blocks<K, Me, commands<Ms...>>
+    = (requires(K& state, Ms& what, const Me& me) { state.handle(what, me); } || ...);
 
 } // namespace detail
 
@@ -220,6 +234,45 @@ public:
   void send(std::string_view to, const M& what, any_interval delay = {}) const {
     if (auto* effects = own_->effects_of("send"))
       effects->letters.push_back(letter<To>(to, what, detail::valid_delay(delay)));
+  }
+
+  /// Waits for the reply of another name. Only a blocking handler can wait. It makes up to 1,000
+  /// requests, which need version 5 of `mailboxes`.
+  ///
+  /// The effect of the request stays even if this handler fails. A further attempt gets the same
+  /// reply without a second run, but repeats a refused request. After `outcome_unknown` or
+  /// `sequence_reused`, the result of this attempt is discarded. Any other error means no effect.
+  template <actor_kind To = K, class M>
+  [[nodiscard]] expected<mail::reply_of<M>> request(std::string_view to, const M& what) const {
+    auto& own = waiting();
+    const auto encode = [&](const M& one) { return detail::try_letter<To>(to, one); };
+    const auto body = detail::request_in_handler(own, own.in_version(what, false, encode),
+                                                 understudy::detail::outline_of_kind<To>);
+    auto got = detail::read_answer<mail::reply_of<M>>(body);
+    if (body && !got)
+      own.decide(mail::ending::crashed, mail::address_of<To>(to) + ": " + got.error().detail);
+    return got;
+  }
+
+  /// Runs a query on the committed state of a name. Only a blocking handler can wait for that.
+  template <actor_kind Of = K, query_of<Of> Q>
+  [[nodiscard]] expected<typename Q::reply> query(std::string_view of, const Q& what,
+                                                  const read_options& how = {}) const {
+    return detail::query_in_handler(waiting(), detail::try_query<Of>(of, what, how))
+        .and_then(decode_reply_as<typename Q::reply>);
+  }
+
+  /// Queries a member of the host's combined machine in a blocking handler. The reply does not
+  /// reflect the commands that this handler has submitted.
+  template <class Tag, query_of<typename Tag::machine> Q>
+  [[nodiscard]] expected<typename Q::reply> query(const Q& what,
+                                                  const read_options& how = {}) const {
+    auto& own = waiting();
+    const auto encode = [&](const Q& one) {
+      return understudy::detail::query_request<typename Tag::machine>(one, how);
+    };
+    return detail::query_in_handler(own, Tag::number, own.in_version(what, true, encode))
+        .and_then(decode_reply_as<typename Q::reply>);
   }
 
   /// Applies a command in the entry that stores the result of the open message. `To` is the
@@ -321,6 +374,13 @@ public:
   [[nodiscard]] std::uint32_t version() const { return own_->version; }
 
 private:
+  [[nodiscard]] detail::serving_state& waiting() const {
+    static_assert(!detail::never_blocks<K, named>,
+                  "me.request and me.query wait for a reply: list the handler's message in the "
+                  "kind, as in `using blocking = understudy::commands<pay>;`");
+    return *own_;
+  }
+
   template <class To, class M>
   [[nodiscard]] mail::letter letter(std::string_view to, const M& what, interval delay) const {
     return own_->in_version(what, false,

@@ -15,6 +15,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/core/service_name.hpp>
 #include <understudy/named/host_link.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
@@ -31,6 +32,7 @@
 #include <stdexcept>
 #include <stop_token>
 #include <string>
+#include <typeinfo>
 #include <utility>
 #include <vector>
 
@@ -41,6 +43,12 @@ namespace understudy::structures::detail {
   return why == caf::error{} ? "the actor has quit" : understudy::detail::error_text(why);
 }
 
+/// The end of an attempt, whatever its handler returns.
+struct decided_end {
+  mail::ending how;
+  std::string reason;
+};
+
 /// All fields are empty between two messages.
 struct open_message {
   mail::message_number id = {};
@@ -50,7 +58,9 @@ struct open_message {
   bool is_on_trial = false; ///< until its handler has returned
   std::string mistake = {}; ///< the reason to set the message aside
   submissions submitted = {};
-  std::stop_token stop = {}; ///< of a blocking handler
+  std::stop_token stop = {};             ///< of a blocking handler
+  std::vector<mail::address> asked = {}; ///< the target of each request
+  std::optional<decided_end> decided = {};
 };
 
 /// A blocking handler with its message.
@@ -78,6 +88,7 @@ public:
     link->clock.enter(self->clock().now());
     current = {what.id, what.salt, what.age, what.failures + what.deferrals + 1, what.is_suspect};
     effects = mail::timed_result{{what.of}};
+    link->message = what.id.value;
     deliver(what.body);
   }
 
@@ -120,6 +131,12 @@ public:
       current.submitted.add(std::move(command), lasting);
   }
 
+  /// Only the first decision counts, and `retry_later` overrides only a crash.
+  void decide(mail::ending how, const std::string& reason) {
+    if (!current.decided)
+      current.decided = decided_end{how, reason};
+  }
+
   /// Without `may_stay_open`, the result follows at once, and makes a report needless.
   void on_return(bool may_stay_open) {
     link->clock.leave(self->clock().now());
@@ -139,7 +156,7 @@ public:
   }
 
   void succeed(bytes reply) {
-    if (effects->again.is_deferral)
+    if (effects->again.is_deferral || current.decided)
       return end_with(mail::ending::crashed, {});
     if (!effects->erases)
       reset_later_fields();
@@ -157,12 +174,15 @@ public:
     report(std::move(*effects));
   }
 
-  /// Discards the changes and the letters. After `retry_later`, each ending is a deferral.
+  /// Discards the changes and the letters. After `retry_later`, a refusal or a crash is a deferral.
   void end_with(mail::ending how, const std::string& reason) {
     load(stored_);
-    const auto again = effects->again;
-    report(
-        {{effects->of, again.is_deferral ? mail::ending::crashed : how, bytes{reason}}, {}, again});
+    const auto end = current.decided.value_or(decided_end{how, reason});
+    auto again = effects->again;
+    again.is_deferral = again.is_deferral && end.how != mail::ending::too_large;
+    report({{effects->of, again.is_deferral ? mail::ending::crashed : end.how, bytes{end.reason}},
+            {},
+            again});
   }
 
   /// An error by which CAF reports a missing reply is not the handler's decision.
@@ -220,6 +240,7 @@ private:
   void report(mail::timed_result what) {
     effects.reset();
     current = {};
+    link->message.store(0, std::memory_order_release);
     link->report(std::move(what));
   }
 
@@ -309,12 +330,13 @@ public:
     state_->start(std::exchange(stored_, std::nullopt));
   }
 
-  void handle(const mail::timed_work& what, std::uint32_t version) {
+  void handle(const mail::timed_work& what, const char* type, std::uint32_t version) {
     if (!link->is_held()) { // such as after a pause of this process
       link->clock.reset();  // so the host counts no attempt
       return quit();
     }
     state_->version = version;
+    link->type.store(type, std::memory_order_relaxed);
     state_->begin(what);
   }
 
@@ -332,7 +354,7 @@ public:
     if (!link->is_held())
       return {};
     link->clock.enter(clock().now());
-    set_exception_handler([](std::exception_ptr& thrown) { return error_for(thrown); });
+    set_exception_handler([this](std::exception_ptr& thrown) { return error_for(thrown); });
     auto handlers = (*start_)(*this);
     link->clock.leave(clock().now());
     if (!state_->has_behavior)
@@ -341,8 +363,10 @@ public:
   }
 
   caf::resumable::resume_result resume(actor_runner* by, std::size_t limit) override {
-    return begin_blocking() ? caf::resumable::awaiting_message
-                            : caf::event_based_actor::resume(by, limit);
+    if (begin_blocking())
+      return caf::resumable::awaiting_message;
+    const understudy::detail::handler_scope runs{*link};
+    return caf::event_based_actor::resume(by, limit);
   }
 
   void on_exit() override {
@@ -377,11 +401,15 @@ private:
 
   /// Returns the task that ends the message.
   [[nodiscard]] actor_task run_blocked() {
+    const understudy::detail::handler_scope runs{*link};
     auto call = *std::exchange(state_->blocked, std::nullopt);
     try {
       return {[got = call.run(), reply = call.reply]() mutable { reply.deliver(std::move(got)); }};
     } catch (...) { // the task keeps the promise, which must end in this actor
-      return {[this, why = error_for(std::current_exception()), reply = call.reply] { quit(why); }};
+      const auto why = error_for(std::current_exception());
+      if (state_->current.decided) // such as by `value()` for the error of a request
+        return {[why, reply = call.reply]() mutable { reply.deliver(why); }};
+      return {[this, why, reply = call.reply] { quit(why); }};
     }
   }
 
@@ -396,11 +424,14 @@ private:
 #endif
   }
 
-  static caf::error error_for(const std::exception_ptr& thrown) {
+  [[nodiscard]] caf::error error_for(const std::exception_ptr& thrown) const {
+    if (state_ && state_->current.decided)
+      return as_caf_error({errc::rejected, state_->current.decided->reason});
     try {
       std::rethrow_exception(thrown);
     } catch (const std::exception& e) {
-      return as_caf_error({errc::rejected, e.what()});
+      return as_caf_error(
+          {errc::rejected, e.what() + (" (" + understudy::detail::readable_name(typeid(e)) + ")")});
     } catch (...) {
       return as_caf_error({errc::rejected, "it threw an object that is not a std::exception"});
     }

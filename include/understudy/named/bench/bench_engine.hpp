@@ -27,6 +27,7 @@
 namespace understudy::structures::detail {
 
 class running_bench final : public untyped_bench,
+                            public call_port,
                             public std::enable_shared_from_this<running_bench> {
 public:
   running_bench(std::unique_ptr<machine_port> machine, member_route boxes,
@@ -55,6 +56,7 @@ public:
           context_.warnings.emplace_back(line);
         }));
     kinds_version_ = terms->version;
+    context_.port = shared_from_this();
     host_.emplace(context_, std::move(kinds), *token, std::move(*terms));
     return settle();
   }
@@ -89,8 +91,8 @@ public:
 
   expected<reply> call(member_route to, expected<request_body> what) override {
     settle();
-    auto result = bench_target{log_, to}.run(std::move(what));
-    return settle() ? reworded(std::move(result)) : tl::unexpected{log_.health().error()};
+    auto got = bench_target{log_, to}.run(std::move(what));
+    return settle() ? reworded(std::move(got)) : tl::unexpected{log_.health().error()};
   }
 
   expected<bytes> send(expected<mail::letter> what, bool wants_answer,
@@ -150,6 +152,41 @@ public:
   }
 
 private:
+  /// Maximum number of handlers that wait for each other, because all share one stack.
+  static constexpr std::size_t waits_max = 100;
+
+  // -- the calls of blocking handlers -------------------------------------------------------------
+
+  call_result request(mail::letter what, mail::asker by, const understudy::detail::kind_outline&,
+                      const patience& how) override {
+    return await_in_handler(what.to, how, [&](const result_taker<bytes>& then) {
+      sender_.add_inner(what, std::move(by), end_of_wait(actors_.now(), how.limit), then);
+    });
+  }
+
+  call_result query_name(name_query what, const patience& how) override {
+    return await_in_handler({}, how, [&](auto then) { begin_read(std::move(what), then); });
+  }
+
+  call_result query_machine(member_route to, expected<request_body> what,
+                            const patience&) override {
+    return bench_target{log_, to}.run(std::move(what)).map(&reply::body);
+  }
+
+  template <class Begin>
+  [[nodiscard]] call_result await_in_handler(const mail::address& target, const patience& how,
+                                             Begin begin) {
+    if (context_.tasks.waits() == waits_max)
+      log_.stop({errc::overloaded, "over " + std::to_string(waits_max)
+                                       + " handlers wait for each other, up to " + target});
+    context_.tasks.begin_wait(target);
+    auto got = wait(begin, how.stop);
+    context_.tasks.end_wait();
+    return got;
+  }
+
+  // -- the loop -----------------------------------------------------------------------------------
+
   expected<fencing_token> submit(const auto& for_lease) {
     return context_.boxes.run(command{.body = encode_command<mailboxes>(for_lease)})
         .map(&reply::body)
@@ -173,11 +210,17 @@ private:
 
   /// Calls `begin(taker)`, and moves the time until the taker has its result.
   template <class Begin> [[nodiscard]] expected<bytes> await(Begin begin) {
-    const auto result = std::make_shared<std::optional<expected<bytes>>>();
-    begin([result](expected<bytes> got) { *result = std::move(got); });
-    while (settle() && !*result)
+    const auto got = wait(begin);
+    return log_.health() ? reworded(*got) : tl::unexpected{log_.health().error()};
+  }
+
+  template <class Begin>
+  [[nodiscard]] call_result wait(Begin begin, const std::stop_token& stop = {}) {
+    const auto got = std::make_shared<call_result>();
+    begin([got](expected<bytes> value) { *got = std::move(value); });
+    while (settle() && !*got && !stop.stop_requested())
       move_time(instant::max());
-    return log_.health() ? reworded(**result) : tl::unexpected{log_.health().error()};
+    return *got;
   }
 
   /// Gives an error the text that the caller of a node gets.
@@ -206,6 +249,8 @@ private:
         log_.stop(
             {errc::overloaded, "the actors are still busy after " + std::to_string(limit)
                                    + " steps without a delay: end their loop, or raise steps_max"});
+    while (context_.tasks.run_once()) { // after a failure, each of them still holds its actor
+    }
     return log_.health();
   }
 
@@ -213,7 +258,7 @@ private:
     const auto now = actors_.now();
     callers_wake_ = std::min(sender_.step(now), reader_.step(now));
     return log_.tick() || calls_.complete_call(now) || (host_ && host_->run_once(now))
-           || actors_.run_once();
+           || actors_.run_once() || context_.tasks.run_once();
   }
 
   /// Moves all clocks to the next event, or to `end` if that is earlier.
@@ -230,6 +275,7 @@ private:
       length = std::min(length, *due - log_.now());
     log_.advance(length);
     actors_.advance(length);
+    context_.tasks.on_time(actors_.now());
   }
 
   bench_system actors_; // outlives all handles

@@ -10,6 +10,7 @@
 #include <understudy/named/actor_activation.hpp>
 #include <understudy/named/bench/bench_driver.hpp>
 #include <understudy/named/bench/bench_options.hpp>
+#include <understudy/named/bench/bench_tasks.hpp>
 #include <understudy/named/host/host.hpp>
 #include <understudy/named/named_host.hpp>
 
@@ -32,6 +33,8 @@ struct bench_context {
   testing::bench_options options;
   std::vector<std::string> warnings = {};
   std::uint64_t failovers = 0; ///< raises the tokens that handlers see
+  bench_tasks tasks = {};
+  std::weak_ptr<call_port> port = {};
 };
 
 class bench_host final : public bench_driver<mail::host_driver> {
@@ -70,7 +73,7 @@ private:
   std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
     const auto tell = teller();
     const std::shared_ptr<host_link> link{
-        new host_link{what.name, {what.token.value + context_.failovers}, lease_, {}}};
+        new host_link{{what.name}, {what.token.value + context_.failovers}, lease_, {}}};
     link->refuses_narrowing = true;
     link->warn = [this, tell](const std::string& text) { tell([=, this] { warn(text); }); };
     link->report = [this, tell, own = std::weak_ptr{link},
@@ -85,13 +88,15 @@ private:
       tell([=, this] { host_.on_reset(type, version); });
     };
     const auto& kind = kinds_.find(mail::kind_in(what.name))->second;
+    link->calls = std::make_shared<open_calls>(context_.port, kind.type_names);
     const auto actor
         = context_.system.spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor(
         [this, tell, to = what.name, number = what.number](const caf::error& why) {
           tell([=, this] { host_.on_ended(to, number, reason_of(why), now_); });
         });
-    return std::make_unique<actor_activation>(actor, kind);
+    return std::make_unique<actor_activation>(
+        actor, kind, std::bind_front(&bench_tasks::add, &context_.tasks, std::weak_ptr{link}));
   }
 
   void probe_threads() override {
@@ -110,6 +115,10 @@ private:
     }
     if (fails_over || context_.options.restarts)
       host_.on_ended(by.name, actor, "the bench restarts it", now_);
+  }
+
+  [[nodiscard]] std::string type_of(const mail::timed_work& message) const override {
+    return kinds_.find(mail::kind_in(message.of.name))->second.type_of(message);
   }
 
   void warn(const std::string& text) override { context_.warnings.push_back(text); }

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Queues the blocking handlers of a test bench, which all run in one thread.
+///
+/// A handler that waits runs the bench's loop, and cannot continue before the handlers that begin
+/// in that loop return. Those could ask its name, so only the handlers of its target begin.
+
+#include <understudy/named/host_link.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::detail {
+
+class bench_tasks {
+public:
+  void add(const std::weak_ptr<host_link>& of, std::function<void()> task) {
+    queued_.push_back({of.lock(), std::move(task)});
+  }
+
+  /// Returns false if no handler may begin.
+  bool run_once() {
+    const auto found = std::ranges::find_if(queued_, [this](const queued_task& one) {
+      return awaited_.empty() || one.of->name == awaited_.back();
+    });
+    if (found == queued_.end())
+      return false;
+    const auto run = std::move(found->run);
+    queued_.erase(found);
+    run();
+    return true;
+  }
+
+  /// The time in this queue does not count towards `handle_limit`.
+  void on_time(instant now) {
+    for (const auto& one : queued_)
+      one.of->clock.begin(now);
+  }
+
+  /// `target` is empty for a query.
+  void begin_wait(mail::address target) { awaited_.push_back(std::move(target)); }
+  void end_wait() { awaited_.pop_back(); }
+  [[nodiscard]] std::size_t waits() const { return awaited_.size(); }
+
+private:
+  struct queued_task {
+    std::shared_ptr<host_link> of;
+    std::function<void()> run;
+  };
+
+  std::deque<queued_task> queued_;
+  std::vector<mail::address> awaited_; ///< by the handlers on the stack
+};
+
+} // namespace understudy::structures::detail

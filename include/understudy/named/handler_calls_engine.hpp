@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Makes the requests and queries of blocking handlers, and decides what an error means for them.
+///
+/// An earlier attempt may have sent the same request, and only `mailboxes` knows that. So a handler
+/// can commit after an error only if `mailboxes` or the target has refused the request.
+
+#include <understudy/core/seam.hpp>
+#include <understudy/named/handler_calls.hpp>
+#include <understudy/named/named_client_engine.hpp>
+#include <understudy/named/open_calls.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <condition_variable>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+
+namespace understudy::structures::detail {
+
+/// The port of a host on a node or a client. Thread-safe.
+class cluster_port final : public call_port {
+public:
+  /// The host ends a wait after `handle_limit`, and leaves a pause of the process out of that.
+  cluster_port(caf::actor_system& system, call_source source, interval handle_limit)
+      : system_{system}, source_{std::move(source)},
+        timeout_{std::min<interval>(handle_limit + std::chrono::minutes{2}, duration_max)} {}
+
+  call_result request(mail::letter what, mail::asker by,
+                      const understudy::detail::kind_outline& types, const patience& how) override {
+    const auto* checked = source_.body->accepts_types() ? nullptr : &types;
+    return await(how, [&](result_taker<bytes> then) {
+      sender().sending.post([what = std::move(what), by = std::move(by), then = std::move(then),
+                             checked, timeout = timeout_](sender_actor& in) mutable {
+        in.follow_switch(what.body.version);
+        in.sender.add_inner(std::move(what), std::move(by), end_of_wait(in.clock().now(), timeout),
+                            then, checked);
+      });
+    });
+  }
+
+  call_result query_name(name_query what, const patience& how) override {
+    return await(how, [&](const result_taker<bytes>& then) {
+      ask_name(sender(), std::move(what), timeout_, how.stop,
+               [then](expected<name_reply> got) { then(body_of(std::move(got))); });
+    });
+  }
+
+  call_result query_machine(understudy::detail::member_route to, expected<request_body> what,
+                            const patience& how) override {
+    if (to)
+      understudy::detail::address_to(*to, what);
+    return await(how, [&](const result_taker<bytes>& then) {
+      source_.body->call(std::move(what), {},
+                         {false, [then](expected<reply>&& got) { then(got.map(&reply::body)); }});
+    });
+  }
+
+private:
+  /// Calls `begin(taker)`, and waits until the taker has its result.
+  template <class Begin> [[nodiscard]] static call_result await(const patience& how, Begin begin) {
+    struct slot {
+      std::mutex mutex;
+      std::condition_variable_any is_filled;
+      call_result value;
+    };
+    const auto own = std::make_shared<slot>();
+    begin([own](expected<bytes> got) {
+      const std::lock_guard lock{own->mutex};
+      own->value = std::move(got);
+      own->is_filled.notify_one();
+    });
+    std::unique_lock lock{own->mutex};
+    own->is_filled.wait_for(lock, how.stop, how.limit, [&] { return own->value.has_value(); });
+    return std::move(own->value);
+  }
+
+  /// A sender has two threads, so only a host whose handlers ask starts one.
+  [[nodiscard]] shared_sender& sender() {
+    const std::lock_guard lock{mutex_};
+    if (!sender_)
+      sender_ = sender_for(system_, caller<mailboxes>{source_.body, source_.route});
+    return *sender_;
+  }
+
+  caf::actor_system& system_;
+  const call_source source_;
+  const interval timeout_;
+  std::mutex mutex_;
+  std::shared_ptr<shared_sender> sender_;
+};
+
+/// Returns the port of a blocking handler. Any other handler has its message set aside.
+[[nodiscard]] inline expected<std::shared_ptr<call_port>> port_for(serving_state& by,
+                                                                   const std::string& function) {
+  if (!by.current.stop.stop_possible()) {
+    const failure why{
+        errc::rejected,
+        "me." + function
+            + " waits, so it needs a blocking handler: list the message in `using "
+              "blocking = commands<...>`, or wrap the handler in structures::blocking"};
+    if (by.effects_of(function))
+      by.decide(mail::ending::too_large, why.detail);
+    return tl::unexpected{why};
+  }
+  if (auto port = by.link->calls->port.lock(); port && !by.link->is_discarded)
+    return port;
+  return fail(errc::stopped, "the attempt of " + by.link->name + " has ended");
+}
+
+/// Sends the request of the last thread that could run its target. Without a quick reply, the
+/// attempt is deferred and so frees that thread. The next attempt finds the request by its key.
+[[nodiscard]] inline call_result request_or_defer(serving_state& by, call_port& port,
+                                                  mail::letter what, mail::asker asker,
+                                                  const understudy::detail::kind_outline& types) {
+  constexpr interval time_per_try = std::chrono::milliseconds{100};
+  const auto wait = by.link->calls->begin_wait(*by.link, what, true);
+  call_port::patience how{by.link->calls->stop_token(*by.link)};
+  if (wait.fills_pool) // a first attempt rarely has a stored reply
+    how.limit = time_per_try * static_cast<int>(std::min<std::uint64_t>(by.current.tries - 1, 100));
+  auto got = port.request(std::move(what), std::move(asker), types, how);
+  if (!got && wait.fills_pool)
+    by.effects->again = {.is_deferral = true};
+  return got;
+}
+
+UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<mail::letter> what,
+                                                   const understudy::detail::kind_outline& types) {
+  const auto end_attempt = [&](mail::ending how, failure why) {
+    by.decide(how, why.detail);
+    return tl::unexpected{std::move(why)};
+  };
+  const auto port = port_for(by, "request");
+  if (!port && !by.effects)
+    return tl::unexpected{port.error()};
+  if (!port || !what)
+    return end_attempt(mail::ending::crashed, port ? what.error() : port.error());
+  const auto to = what->to;
+  if (to == by.link->name)
+    return tl::unexpected{waits_for_itself(to)};
+  auto& asked = by.current.asked;
+  if (asked.size() == requests_max)
+    return end_attempt(mail::ending::too_large,
+                       {errc::too_large, "a handler makes at most " + std::to_string(requests_max)
+                                             + " requests: continue in a message to its own name"});
+  if (by.current.decided) // the handler has seen an error that its next attempt may not see
+    return fail(errc::outcome_unknown, by.current.decided->reason);
+  const auto count = static_cast<std::uint32_t>(std::ranges::count(asked, to));
+  asked.push_back(to);
+  auto got = request_or_defer(by, **port, std::move(*what), {by.effects->of, count}, types)
+                 .value_or(fail(errc::outcome_unknown, "the attempt has ended before the reply"));
+  if (got
+      || (got.error().code != errc::outcome_unknown && got.error().code != errc::sequence_reused))
+    return got;
+  return end_attempt(mail::ending::crashed,
+                     {got.error().code,
+                      "its request to " + to + " has an unknown outcome: " + got.error().detail});
+}
+
+/// Calls `ask(call_port&, patience)` in a blocking handler.
+template <class Ask> [[nodiscard]] expected<bytes> query_with_port(serving_state& by, Ask ask) {
+  return port_for(by, "query").and_then([&](const std::shared_ptr<call_port>& port) {
+    return ask(*port, {by.link->calls->stop_token(*by.link)})
+        .value_or(fail(errc::stopped, "the attempt has ended before the reply"));
+  });
+}
+
+UNDERSTUDY_SEAM expected<bytes> query_in_handler(serving_state& by, expected<name_query> what) {
+  if (!what)
+    return tl::unexpected{std::move(what.error())};
+  return query_with_port(by, [&](call_port& port, const call_port::patience& how) {
+    return port.query_name(std::move(*what), how);
+  });
+}
+
+UNDERSTUDY_SEAM expected<bytes> query_in_handler(serving_state& by,
+                                                 understudy::detail::member_route to,
+                                                 expected<request_body> what) {
+  return query_with_port(by, [&](call_port& port, const call_port::patience& how) {
+    return port.query_machine(to, std::move(what), how);
+  });
+}
+
+} // namespace understudy::structures::detail
