@@ -25,6 +25,13 @@ services:
     volumes: [{type: volume, source: c, target: /var/lib/understudy}]
     ports: ["127.0.0.1:8083:8080"]
 
+  # For a service with named actors: add --no-host to a, b and c, and run the actors on listeners
+  # such as this one, which has the service's image. A handler that crashes then ends no voter.
+  # x:
+  #   <<: *node
+  #   command: shop --name x --listener --seed a:7000 --seed b:7000 --seed c:7000 --listen 0.0.0.0:7000 --advertise x:7000 --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy --http 0.0.0.0:8080
+  #   volumes: [{type: volume, source: x, target: /var/lib/understudy}] # add x to `volumes` below
+
 # The services name them in the long form, because Compose reads "a:/path" as a Windows drive.
 volumes: {a: {}, b: {}, c: {}}
 

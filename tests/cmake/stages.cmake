@@ -22,7 +22,7 @@ understudy_stage(modules
 understudy_stage(processes
   deploy.* monitoring.* namespaces.* node_program.* processes.* system.*
   example.cluster_demo* example.node.* named.few_threads node.layout_compilers
-  service.bad_day service.callers_service service.repairs service.topics)
+  service.bad_day service.callers_service service.handlers service.repairs service.topics)
 
 # The tests of the released order services read the data that their releases have stored. This stage
 # has the oldest and the newest one, and `released` has the others.

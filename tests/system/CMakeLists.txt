@@ -81,6 +81,12 @@ target_link_libraries(repairs_service PRIVATE understudy::compiled_service)
 understudy_test(service.repairs
   "${tests}/service/repairs" $<TARGET_FILE:repairs_service> ${nodectl})
 
+add_executable(handlers_service "${tests}/service/handlers_service.cpp")
+understudy_program(handlers_service understudy_public_code)
+target_link_libraries(handlers_service PRIVATE understudy::compiled_service)
+understudy_test(service.handlers
+  "${tests}/service/handlers" $<TARGET_FILE:handlers_service> ${nodectl})
+
 add_executable(overload_service "${tests}/service/overload_service.cpp")
 understudy_program(overload_service understudy_public_code)
 target_link_libraries(overload_service PRIVATE understudy::compiled_service)

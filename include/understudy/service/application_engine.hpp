@@ -10,6 +10,7 @@
 #include <understudy/core/tools/system_calls.hpp>
 #include <understudy/recovery/piped_backup.hpp>
 #include <understudy/recovery/rebuild.hpp>
+#include <understudy/service/crash_reporter.hpp>
 #include <understudy/service/process.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/transport/tcp_network.hpp>
@@ -146,6 +147,7 @@ start_application(caf::actor_system& system, service_options options, const appl
     return end_with(web::exit_code::bad_options, good.error().detail);
   fill_standard_streams();
   const auto files = raise_file_limit();
+  const crash_reporter crashes;
   const auto status = web::service_process{std::move(options), what, true}.run(config);
   ::setrlimit(RLIMIT_NOFILE, &files);
   return static_cast<int>(status);

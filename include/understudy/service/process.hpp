@@ -311,7 +311,7 @@ private:
     node.body().guests->set_log([log = main_.log](std::string_view event, std::string_view text) {
       log.warn(event, text);
     });
-    understudy::detail::node_guests::service_terms terms{options_.stop_limit};
+    understudy::detail::node_guests::service_terms terms{options_.stop_limit, {}, options_.no_host};
     if (options_.log_level == level::debug)
       terms.debug = [log = main_.log](std::string_view event, event_log::fields all) {
         log.line(level::debug, event, all);

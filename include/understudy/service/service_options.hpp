@@ -55,6 +55,8 @@ struct service_options {
   std::string examples = {};            ///< the text after the options in `--help`
   std::string version = {};             ///< for `--version`; empty: the library's version
   bool strict = false;                  ///< refuses the options about which a service only warns
+  /// Keeps the hosts of named actors idle, so that no handler can crash this node.
+  bool no_host = false;
 };
 
 /// Adds the options of `add_options` and those of a service. Call it before CAF parses them.

@@ -59,9 +59,11 @@ public:
          {"leave-on-stop", &o.leave_on_stop, "leave at a signal, even with a directory"},
          {"leave-limit", &o.leave_limit,
           "maximum time to leave or to pass on the seat; 0: only stop"}});
-    table.add("The program",
-              {{"log-level", &level_, "debug, info, warning or error", "LEVEL"},
-               {"check-config", &only_checks_, "only check the options, files and certificates"}});
+    table.add(
+        "The program",
+        {{"log-level", &level_, "debug, info, warning or error", "LEVEL"},
+         {"no-host", &o.no_host, "run no named actors, so that no handler can crash the node"},
+         {"check-config", &only_checks_, "only check the options, files and certificates"}});
   }
 
   /// Without `checks_ports`, the application can still change the ports until they open.

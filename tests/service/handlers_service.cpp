@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The service of the test `handlers`. Its transfers ask accounts, and its devices crash.
+// The variable VERSION selects version 2, and OWN_HANDLER installs a handler for SIGSEGV.
+
+#include <understudy/named.hpp>
+#include <understudy/service.hpp>
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <cstdint>
+#include <cstdlib>
+#include <exception>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+namespace structures = understudy::structures;
+using namespace std::chrono_literals;
+
+struct account {
+  static constexpr std::string_view kind_name = "account";
+  struct book {
+    using reply = int;
+    int cents = 0;
+  };
+  using messages = understudy::commands<book>;
+
+  int handle(book what) {
+    if (balance + what.cents < 0)
+      understudy::refuse("no cover");
+    return balance += what.cents;
+  }
+
+  int balance = 100;
+};
+
+struct transfer {
+  static constexpr std::string_view kind_name = "transfer";
+  struct move {
+    using reply = bool;
+    std::string from;
+    std::string to;
+    int cents = 0;
+  };
+  using messages = understudy::commands<move>;
+  using blocking = messages;
+
+  caf::result<bool> handle(const move& what, const structures::named<transfer>& me) {
+    if (!me.request<account>(what.from, account::book{-what.cents}))
+      return false;
+    // With several steps, most faults meet a transfer between its requests.
+    for (int rest = what.cents; rest > 0; rest -= 10)
+      if (!me.request<account>(what.to, account::book{std::min(rest, 10)}))
+        return me.retry_later(1s);
+    return is_done = true;
+  }
+
+  bool is_done = false;
+};
+
+int descend(const volatile int& above) {
+  const volatile int own = above;
+  return own == 0 ? descend(own) + own : 0;
+}
+
+__attribute__((no_sanitize("undefined"))) void crash(const std::string& how) {
+  int* volatile nowhere = nullptr;
+  const volatile int zero = 0;
+  if (how == "null")
+    *nowhere = 1; // NOLINT(clang-analyzer-core.NullDereference)
+  else if (how == "stack")
+    descend(zero);
+  else if (how == "terminate")
+    std::terminate();
+  else if (!how.empty())
+    std::raise(std::stoi(how));
+}
+
+struct device {
+  static constexpr std::string_view kind_name = "device";
+  struct report {
+    using reply = unsigned; ///< the version in use
+    std::string crash;
+    std::string in; ///< `continuation`, or empty
+  };
+  struct upload {
+    std::string crash;
+  };
+  using messages = understudy::commands<report, upload>;
+};
+
+UNDERSTUDY_MESSAGES_OF(handlers_messages, structures::mailboxes, account, transfer, device)
+
+caf::behavior serve(caf::event_based_actor* self, const structures::named<device>& me) {
+  crash(me.name() == "dead" ? "null" : "");
+  const auto on_report = [self, me](const device::report& what) -> caf::result<unsigned> {
+    if (what.in.empty())
+      return crash(what.crash), me.version();
+    auto reply = self->make_response_promise<unsigned>();
+    understudy::run_in(self)([what, reply] { crash(what.crash); });
+    return reply;
+  };
+  return me.behavior(on_report,
+                     structures::blocking([](const device::upload& what) { crash(what.crash); }));
+}
+
+int main(int argc, char** argv) {
+  if (std::getenv("OWN_HANDLER") != nullptr)
+    std::signal(SIGSEGV, [](int) {
+      std::ignore = ::write(STDERR_FILENO, "own handler\n", 12);
+      std::abort();
+    });
+  const auto start = [](understudy::service<structures::mailboxes>& here) {
+    const std::uint32_t version = std::getenv("VERSION") != nullptr ? 2 : 1;
+    here.keep(structures::spawn_host(here.system(), here.node(),
+                                     {structures::kind<account>(), structures::kind<transfer>(),
+                                      structures::kind<device>(serve)},
+                                     {.lease = 3s, .service_version = version})
+                  .value());
+  };
+  understudy::service_options options;
+  options.admin.api = understudy::describe<structures::mailboxes, account, transfer, device>(
+      understudy::json_form::readable);
+  options.admin.offers = {"transfer/move", "account/book", "device/report", "device/upload"};
+  return understudy::run_service<structures::mailboxes>(argc, argv, start, options);
+}
