@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: BSL-1.0
+// The code of docs/developing/named-actors.md for requests, periodic timers and fan-outs.
+
+#include <understudy/named.hpp>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+namespace asking_page {
+
+using namespace std::chrono_literals;
+namespace structures = understudy::structures;
+
+struct account {
+  static constexpr std::string_view kind_name = "account";
+  struct withdraw {
+    int cents = 0;
+  };
+  struct deposit {
+    int cents = 0;
+  };
+  using messages = understudy::commands<withdraw, deposit>;
+  int cents = 0;
+};
+
+struct transfer {
+  static constexpr std::string_view kind_name = "transfer";
+  struct start {
+    std::string from, to;
+    int cents = 0;
+  };
+  using messages = understudy::commands<start>;
+  using blocking = understudy::commands<start>;
+
+  void handle(const start& what, const structures::named<transfer>& me) {
+    if (const auto taken = me.request<account>(what.from, account::withdraw{what.cents}); !taken)
+      understudy::refuse(taken.error().detail);
+    me.send<account>(what.to, account::deposit{what.cents});
+  }
+};
+
+struct device {
+  static constexpr std::string_view kind_name = "device";
+  struct connect {};
+  struct check {};
+  using messages = understudy::commands<connect, check>;
+
+  void handle(connect, const structures::named<device>& me) {
+    me.set_periodic_timer("health", check{}, 1min);
+  }
+};
+
+struct fleet {
+  static constexpr std::string_view kind_name = "fleet";
+  struct check_all {
+    int from = 0;
+  };
+  using messages = understudy::commands<check_all>;
+
+  void handle(check_all what, const structures::named<fleet>& me) {
+    const int end = std::min(what.from + 50, 250);
+    for (int i = what.from; i < end; ++i)
+      me.send<device>(std::to_string(i), device::check{});
+    if (end < 250)
+      me.send(me.name(), check_all{end});
+  }
+};
+
+} // namespace asking_page
