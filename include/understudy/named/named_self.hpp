@@ -182,13 +182,15 @@ constexpr bool explain_handlers(commands<Ms...>) {
     return false;
 }
 
+template <class K, class M, class Me>
+concept has_member_handler = requires(K& state, M& what, const Me& me) { state.handle(what, me); };
+
 /// The handlers of `K` are its member functions, and none of them may block.
 template <class K, class Me, class Messages = typename K::messages>
 inline constexpr bool never_blocks = false;
 template <class K, class Me, class... Ms>
   requires(!requires { typename K::blocking; })
-inline constexpr bool never_blocks<K, Me, commands<Ms...>>
-    = (requires(K& state, Ms& what, const Me& me) { state.handle(what, me); } || ...);
+inline constexpr bool never_blocks<K, Me, commands<Ms...>> = (has_member_handler<K, Ms, Me> || ...);
 
 } // namespace detail
 
