@@ -56,12 +56,12 @@ struct forgetful {
   template <class Archive> void serialize(Archive& archive) { archive(balance); }
 };
 
-struct wallets : adopted<mailboxes, 4> {};
+struct wallets : adopted<mailboxes, 5> {};
 struct visits : as_member<1, counters<>, 2> {};
 struct grown : combined<grown, wallets, visits> {
-  using versions = version_table<adds_member<5, visits>>;
+  using versions = version_table<adds_member<6, visits>>;
 };
-static_assert(version_of<grown> == 5);
+static_assert(version_of<grown> == 6);
 
 // CAF must treat these structs as if understudy could not encode them.
 struct with_pointer {
@@ -193,7 +193,7 @@ TEST_CASE_FIXTURE(scene,
   const auto host = spawn_host(system, node.member<wallets>(), {kind<wallet>(1)}).value();
   CHECK(pay_in<wallet>(node.member<wallets>()) == 60);
   REQUIRE(node.wait_until([](const node_status& is) { return is.update_steps.size() == 1; }, 60s));
-  REQUIRE(node.use_machine_version(5).get());
+  REQUIRE(node.use_machine_version(6).get());
   CHECK(node.member<visits>().submit(counters<>::add{"ann", 1}).get());
 }
 
