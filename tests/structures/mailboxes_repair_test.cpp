@@ -250,6 +250,19 @@ TEST_CASE_FIXTURE(crashes, "the third death pauses a name, even after a good mes
   }
 }
 
+TEST_CASE_FIXTURE(crashes, "a name stays on trial if a handler renews its fatal timer") {
+  const auto set_watchdog = [this] {
+    apply(mail::letter{"k/a"});
+    end("k/a", {{}, {{"watchdog", text("bark")}}});
+  };
+  set_watchdog();
+  die_with({"k/a"});
+  set_watchdog();
+  die_with({"k/a"});
+  CHECK(ask(mail::list_pauses{}).items.size() == 1);
+  CHECK(usage().set_aside == 1);
+}
+
 TEST_CASE_FIXTURE(host_bench, "a host runs the message of a name on trial beside no other trial") {
   use_version(5);
   const auto dead = apply(mail::join{{9}, 1s});

@@ -218,6 +218,8 @@ template <class = void> struct lazy_mail_store {
       messages.continue_timer(message, at);
       message.is_spent = true;
     }
+    if (format >= 5 && why.starts_with(mail::two_deaths))
+      message.leave_timer(); // a handler that renews the timer must not end the trial of its name
     messages.put_aside({std::move(message), why});
   }
 

@@ -318,10 +318,8 @@ public:
       return false;
     if (has_failed)
       message->deferrals = message->attempts = 0;
-    if (std::exchange(message->is_spent, false)) {
-      message->timer.clear();
-      message->period = {};
-    }
+    if (message->is_spent)
+      message->leave_timer();
     append(std::move(*message), at);
     return true;
   }

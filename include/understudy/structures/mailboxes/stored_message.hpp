@@ -39,6 +39,13 @@ struct stored_message {
   [[nodiscard]] bool pauses() const { return resumes != log_time{}; }
   [[nodiscard]] bool repeats() const { return period > interval{0} && !is_spent; }
 
+  /// Makes the message of a timer an ordinary message, which no change of that timer removes.
+  void leave_timer() {
+    timer.clear();
+    period = {};
+    is_spent = false;
+  }
+
   template <class Archive> void save(Archive& archive) const {
     const bool has_more = !timer.empty() || arrived != log_time{} || pauses() || deferrals > 0;
     const bool is_tick = period > interval{0};
