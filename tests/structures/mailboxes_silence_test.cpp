@@ -68,6 +68,24 @@ TEST_CASE_FIXTURE(silence, "another host of the same start ends no doubt") {
   CHECK(has_doubt());
 }
 
+TEST_CASE_FIXTURE(silence,
+                  "messages that a doubt hides from an older host spare no other message") {
+  const auto first = host;
+  const auto undoubted = taken().slots.at(mail::slot_of("deadly")).token;
+  add_host({{2}, 2});
+  apply(mail::hand_over{first, {undoubted}});
+  REQUIRE(report({1}) == 1);
+  add_host({{3}, 3}, false);
+  apply(mail::leave{{2}});
+  apply(mail::letter{"hidden"});
+  apply(mail::letter{"deadly"});
+  REQUIRE(work().size() == 1);
+  apply(mail::claim{host, 1, true, {}, taken().seen.placement, 1});
+  add_host({{4}, 4});
+  apply(mail::report_end{{3}, now.index});
+  CHECK(taken().first.at(1).is_suspect);
+}
+
 TEST_CASE_FIXTURE(silence, "a silent host keeps its lease") {
   auto through = log_index{UINT64_MAX};
   SUBCASE("if it is the last") {}

@@ -101,8 +101,10 @@ inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& a
     return remove_host(in, host, {}, at);
   const auto newest = in.messages.newest_turn();
   const auto* stored = in.claims.find_value(host);
-  const auto claim
-      = stored && stored->is_complete && in.knows_pauses(host) ? *stored : newest_claim{};
+  // Messages that a pause or a doubt has hidden from the host would use up its allowance.
+  const bool saw_all
+      = in.knows_pauses(host) && (in.takeovers.is_enlisted(host) || in.takeovers.doubts().empty());
+  const auto claim = stored && stored->is_complete && saw_all ? *stored : newest_claim{};
   if (claim.is_complete)
     suspect_claims_of(in, host, claim);
   auto trials = open_trials(in, host);
