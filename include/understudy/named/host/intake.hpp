@@ -52,7 +52,7 @@ public:
     lag_.step(now);
     if (newest_.is_free(now))
       read_newest(now);
-    if (!gaps_.empty() && skipped_.is_free(now))
+    if (!gaps_.empty() && seen_.placement != outdated_placement_ && skipped_.is_free(now))
       read_skipped(now);
   }
 
@@ -193,7 +193,9 @@ private:
     query_.ask({{mail::take{in_.token, {seen_.placement, lane.skipped->after}}}}, now, send,
                [this, &lane, placement = seen_.placement,
                 through = lane.skipped->through](expected<work_reply> got, instant time) {
-                 if (got && got->slots.empty() && placement == seen_.placement)
+                 if (got && !got->slots.empty())
+                   outdated_placement_ = placement;
+                 else if (got && placement == seen_.placement)
                    on_skipped(lane, *got, through, time);
                });
   }
@@ -265,6 +267,7 @@ private:
                                             .on_new_cluster = [this] { in_.calls.lose(); }}};
   mail::channel skipped_{in_.calls};
   mail::take::position seen_;
+  std::uint64_t outdated_placement_ = 0; ///< the second reader waits until the first has left it
   std::uint64_t replaced_through_ = UINT64_MAX;
   bool sees_lease_ = false;      ///< false also until the node has applied the `join`
   std::vector<mail_lane*> gaps_; ///< the lanes with skipped messages, in the order of their turns
