@@ -3,9 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/mail_audit.hpp"
-#include "structures/support/mail_process.hpp"
-#include "structures/support/structure_run.hpp"
+#include "structures/support/mail_handlers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -13,231 +11,123 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <initializer_list>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
-#include <vector>
 
 namespace mailboxes_runs_test {
 
 using namespace structure_support;
-using namespace std::chrono_literals;
-using structures::fencing_token;
-using structures::mailboxes;
-using structures::detail::handler_step;
 
-/// The events of all runs, which show that the rules had something to check.
-struct totals {
-  std::array<std::uint64_t, 4> verdicts = {};
-  std::uint64_t answers = 0;
-  std::uint64_t trials = 0;
-  std::uint64_t takeovers = 0;
-  std::uint64_t timers = 0;
-  std::uint64_t erasures = 0;
-  std::uint64_t claims = 0;
-  std::uint64_t commands = 0; ///< that handlers have submitted
-  std::uint64_t lapses = 0;
-  std::uint64_t stalls = 0;
+/// The faults that a run adds to those of its cluster.
+enum class trouble : std::uint8_t {
+  any,
+  operators,   ///< handlers fail and operators act, but no process is disturbed
+  pauses,      ///< processes stand still for less than their leases, and no handler fails
+  deadly_name, ///< one name ends its processes, and no other handler fails
 };
 
-/// Three processes host ten names and send to them. Handlers pass messages on, set timers, submit
-/// commands, block, fail and hang. The limits of the hosts are so low that ten names make a
-/// backlog. Most runs update to versions 2 to 4, early or late.
-class mail_run : public structure_run<updatable_mailboxes, mail_audit> {
+/// Three processes host twelve names and send to them. The limits of the hosts are so low that
+/// those names make a backlog. Most runs update to version 5, early or late.
+class mail_run : public mail_handlers {
 public:
-  explicit mail_run(totals& all) : seen_{all} {}
+  mail_run(event_totals& all, trouble kind) : mail_handlers{all}, trouble_{kind} {}
 
 private:
-  static constexpr std::uint64_t names = 10;
-  static constexpr const char* always_on = "k/0";
+  /// The messages of the deadly name that end their process.
+  enum class poison : std::uint8_t { all, every_second, timers };
 
-  struct actor {
-    mail_process* in = nullptr;
-    mail::activation_start start = {};
-    test_state state = {};
-  };
+  static constexpr const char* deadly_name = "k/5";
 
-  class modeled_actor final : public mail::activation {
-  public:
-    modeled_actor(mail_run& run, std::shared_ptr<actor> own) : run_{run}, own_{std::move(own)} {}
+  [[nodiscard]] bool fails(double chance) override {
+    return trouble_ <= trouble::operators && happens(chance);
+  }
 
-    void handle(const mail::timed_work& what, std::uint32_t) override {
-      if (own_->in->is_dead()) // of another message in this step
-        return;
-      run_.require(own_->in->is_held(), "A10", "a handler begins while its lease has lapsed");
-      run_.require(own_->in->is_old()
-                       || run_.salts_.try_emplace(what.id, what.salt).first->second == what.salt,
-                   "A13", "two attempts of a message have different keys");
-      open_ = what;
-      began_ = own_->in->now();
-      if (run_.random().chance(0.2))
-        return report(handler_step::needs_thread);
-      report(handler_step::returned);
-      run();
+  void act() override {
+    if (all_.empty())
+      begin_run();
+    if (format() < 5 && random().chance(format() < 2 ? update_chance_ : update_chance_ / 2))
+      send(any_caller(), mail::raise_version{is_hasty_ ? 5 : format() + 1});
+    auto& process = *running_.at(random().below(running_.size()));
+    if (trouble_ == trouble::any && random().chance(0.15))
+      disturb(process);
+    else if (fails(trouble_ == trouble::any ? 0.2 : 0.3))
+      operate();
+    else if (trouble_ == trouble::pauses && run().now() >= paused_until_ && random().chance(0.2))
+      pause_with_backlog(process);
+    else if (trouble_ >= trouble::pauses && random().chance(0.1))
+      look_for_victims();
+    else
+      request(process, random().chance(0.03) ? 2 * names : random().below(3));
+  }
+
+  void begin_run() {
+    is_hasty_ = trouble_ != trouble::any || random().chance(0.6);
+    update_chance_ = trouble_ != trouble::any || random().chance(0.7) ? 0.5 : 0.02;
+    if (trouble_ == trouble::any) {
+      old_chance_ = random().chance(0.4) ? 0.25 : 0;
+      death_chance_ = random().chance(0.5) ? 0.04 : 0.005;
     }
-
-    /// The pool has one thread for each process.
-    [[nodiscard]] bool take_thread() override {
-      auto& in_use = run_.threads_[own_->in];
-      if (!in_use.expired() || own_->in->is_dead())
-        return false;
-      run_.require(own_->in->is_held(), "A10", "a handler blocks while its lease has lapsed");
-      in_use = thread_ = std::make_shared<bool>();
-      began_ = own_->in->now();
-      run();
-      return true;
-    }
-
-    [[nodiscard]] structures::detail::handler_times times(instant) const override {
-      return {began_};
-    }
-    void stop() override { later(end); }
-
-  private:
-    void report(handler_step what) {
-      own_->in->after({}, [weak = std::weak_ptr{own_}, what] {
-        if (const auto self = weak.lock())
-          self->in->host->on_step(self->start.name, self->start.number, what, self->in->now());
-      });
-    }
-
-    void run() {
-      if (const auto message = test_message::in(open_.body); message.is_deadly)
-        return run_.die_of(message, *own_->in);
-      later([this](actor& self) {
-        thread_ = nullptr;
-        run_.handle(self, open_);
-      });
-    }
-
-    void later(const std::function<void(actor&)>& task) {
-      const auto time = run_.random().between(0ms, run_.fails(0.05) ? 900ms : 3ms);
-      own_->in->after(time, [task, weak = std::weak_ptr{own_}] {
-        if (const auto self = weak.lock())
-          task(*self);
-      });
-    }
-
-    mail_run& run_;
-    std::shared_ptr<actor> own_;
-    mail::timed_work open_;
-    instant began_ = {};
-    std::shared_ptr<bool> thread_;
-  };
-
-  [[nodiscard]] bool fails(double chance) { return !is_stopped() && random().chance(chance); }
-  [[nodiscard]] bool trusts_clocks() const { return drift_permille() && !is_restored_; }
+    contact_limit_ = random().between(60ms, 200ms);
+    poison_ = static_cast<poison>(random().below(3));
+    keep_processes();
+  }
 
   // -- processes ----------------------------------------------------------------------------------
 
-  void act() override {
-    if (all_.empty()) {
-      update_chance_ = random().chance(0.6) ? 0.5 : 0.005;
-      keep_processes();
-    }
-    if (format_ < 4 && random().chance(format_ < 2 ? update_chance_ : update_chance_ / 2))
-      send(any_caller(), mailboxes::raise_version{format_ + 1});
-    auto& process = *running_.at(random().below(running_.size()));
-    if (random().chance(0.007))
-      process.crash();
-    else if (random().chance(0.01))
-      process.leave();
-    else if (random().chance(0.05))
-      raise_false_alarm(process);
-    else if (random().chance(0.03))
-      send(any_caller(), mailboxes::erase_names{.name = any_name()});
-    else if (random().chance(0.015))
-      process.pause_for(random().between(0ms, 1'500ms));
-    else if (random().chance(0.015))
-      process.isolate_for(random().between(0ms, 1'500ms));
-    else if (random().chance(0.005))
-      process.stall_for(random().chance(0.5) ? 1h : random().between(0ms, 4s));
-    else if (random().chance(0.03))
-      send_burst(process);
-    else if (random().chance(0.01))
-      send(any_caller(),
-           mailboxes::set_limits{{.mailbox_max = 2 + random().below(20),
-                                  .bytes_max = random().chance(0.2) ? 1'000U : 1'000'000U}});
-    else if (random().chance(0.02))
-      revive_harmless();
-    else
-      for (auto count = random().below(3); count > 0; --count)
-        process.after({}, [this, &process] { request(process); });
-  }
-
-  void send_burst(mail_process& from) {
-    for (std::uint64_t i = 0; i < 2 * names; ++i)
-      from.after({}, [this, &from] { request(from); });
-  }
-
-  /// Replaces each process that has ended. After the faults, the processes run
-  /// until the mailboxes have drained, or for a minute.
+  /// Replaces each process that has ended. After the faults, the processes run until the mailboxes
+  /// have drained, or for a minute.
   void keep_processes() {
-    if (is_stopped() && calm_for_ % 500ms == 0ms)
-      look_for_rest();
-    calm_for_ += is_stopped() ? 20ms : 0ms;
+    if (is_stopped())
+      calm_down();
     const bool ends = undone_.empty() || calm_for_ > 1min;
     for (auto*& one : running_) {
       if (one && (ends || one->is_cut_off()))
         one->crash();
       if (ends || (one && !one->is_dead()))
         continue;
-      if (one) {
-        seen_.lapses += one->lapses;
-        seen_.stalls += one->has_stalled ? 1 : 0;
-      }
-      if (one && random().chance(0.7))
+      if (one)
+        on_end(*one);
+      if (one && random().chance(0.75))
         announce_end(*one);
-      one = &add_process(one && random().chance(0.4) ? one->origin().node
-                                                     : member_id{all_.size() + 1});
+      one = &add_process(one && fails(0.4) ? one->origin().node : member_id{all_.size() + 1});
     }
     if (!ends)
       run().schedule(20ms, [this] { keep_processes(); });
   }
 
-  /// Sends `process_ended` to the other hosts. It can be late, and it is wrong if the process runs.
-  void announce_end(const mail_process& of) {
-    const node_event ended{.what = node_event::kind::process_ended,
-                           .who = of.origin().node,
-                           .leader
-                           = random().chance(0.3) ? running_.front()->origin().node : member_id{},
-                           .risks_data = random().chance(0.3)};
-    for (auto* one : running_)
-      one->after(random().between(0ms, 50ms), [one, ended] {
-        if (one->host && one->origin().node != ended.who)
-          one->host->on_event(ended, one->now());
-      });
-  }
-
-  /// The process keeps its actors while it is paused.
-  void raise_false_alarm(mail_process& of) {
-    of.pause_for(random().between(0ms, 300ms));
-    announce_end(of);
-  }
-
-  /// `node` is a model too, so that a process can die without a fault of the cluster.
+  /// The node of the process is a model too, so that it can die without a fault of the cluster.
   mail_process& add_process(member_id node) {
     const auto slowest_clock = ((1'000 + drift_permille().value_or(0)) * 9 + 9) / 10 + 1;
-    const mail::host_terms terms{is_stopped() ? 2s : random().between(500ms, 1'200ms),
-                                 700ms,
-                                 300ms,
-                                 400ms,
-                                 2 + random().below(8),
-                                 {always_on},
-                                 {{"k", {3, {50ms, 300ms}, random().chance(0.3)}}},
-                                 {node, random().next(), "", random().chance(0.2)},
-                                 1 + random().below(4),
-                                 1 + random().below(3),
-                                 1 + random().below(2)};
+    const bool is_brief
+        = (trouble_ == trouble::any || trouble_ == trouble::deadly_name) && !is_stopped();
+    mail::host_terms terms{is_brief ? random().between(500ms, 1'200ms) : 2s,
+                           handle_limit,
+                           300ms,
+                           400ms,
+                           2 + random().below(8),
+                           {always_on},
+                           {{"k", {3, {50ms, 300ms}, random().chance(0.3)}}},
+                           {node, random().next(), "", fails(0.15)},
+                           1 + random().below(4),
+                           1 + random().below(3),
+                           1 + random().below(2)};
+    terms.contact_limit = contact_limit_;
     const auto lag = [this] { return fails(0.04) ? random().between(0ms, 2s) : 0ms; };
+    const auto release = !fails(old_chance_)    ? host_release::present
+                         : random().chance(0.5) ? host_release::version_4
+                                                : host_release::version_1;
     auto& added = all_.emplace_back(
         mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag,
-                                   fails(0.15)},
+                                   release},
         any_caller(), random().chance(0.7) ? slowest_clock : 1'100, terms, random().next());
     senders_[&added] = names + all_.size();
+    on_process(added);
+    watch(added, 0);
     return added;
   }
 
@@ -252,160 +142,266 @@ private:
     return result;
   }
 
-  [[nodiscard]] mail::address any_name() { return "k/" + std::to_string(random().below(names)); }
-
-  [[nodiscard]] mail::letter any_letter(const test_message& what) {
-    return {any_name(),
-            {wire::encode(what)},
-            random().chance(0.1) ? random().between(1ms, 500ms) : 0ms};
+  void request(mail_process& from, std::uint64_t times) {
+    for (; times > 0; --times)
+      from.after({}, [this, &from] { request(from); });
   }
 
   void request(mail_process& from) {
-    const test_message what{senders_.at(&from), ++last_number_, fails(0.04)};
+    auto what = next_message(senders_.at(&from));
+    auto sent = any_letter(what);
+    what.is_deadly = fails(death_chance_) || is_poisoned(sent.to);
+    sent.body = {wire::encode(what)};
+    on_request(sent);
     const bool wants_answer = random().chance(0.7);
-    from.sender.add(any_letter(what), wants_answer, from.now() + random().between(50ms, 4s),
+    from.sender.add(sent, wants_answer, from.now() + random().between(50ms, 4s),
                     [=, this](const expected<bytes>& got) {
-                      if (got && wants_answer) {
-                        ++seen_.answers;
-                        // A recovery can apply entries that no node has reported.
-                        const bool is_finished = finished_.contains(what.id()) || is_restored_;
-                        require(*got == wire::encode(what) && is_finished, "A2",
-                                "an answer is not that of a finished message");
-                      } else if (!got && got.error().code != errc::outcome_unknown
-                                 && got.error().code != errc::rejected) {
-                        unsent_.insert(what.id());
-                      }
+                      if (got && wants_answer)
+                        on_answer(what, *got);
+                      else if (!got && got.error().code != errc::outcome_unknown
+                               && got.error().code != errc::rejected)
+                        on_refusal(what);
                     });
   }
 
-  void revive_harmless() {
-    send(any_caller(), mailboxes::list_aside{}, [this](const auto& got) {
-      const auto page = got.reply.value_or(mailboxes::list_aside::reply{});
-      for (const auto& one : page.items)
-        if (!test_message::in(one.body.data).is_deadly && !is_stopped())
-          run().schedule(0ms, [this, id = one.id] { send(any_caller(), mailboxes::revive{id}); });
+  // -- faults -------------------------------------------------------------------------------------
+
+  void disturb(mail_process& process) {
+    if (random().chance(death_chance_))
+      process.crash();
+    else if (random().chance(0.07))
+      process.leave();
+    else if (random().chance(0.04))
+      process.stall_for(random().chance(0.5) ? 1h : random().between(0ms, 4s));
+    else if (random().chance(0.05 + 5 * death_chance_))
+      raise_false_alarm(process);
+    else
+      pause(process);
+  }
+
+  /// Cuts one process off. Or pauses one process, two in turn, or all processes and nodes.
+  void pause(mail_process& first) {
+    if (run().now() < paused_until_)
+      return;
+    const auto time = random().between(0ms, fails(0.3) ? 1'500ms : 700ms);
+    paused_until_ = run().now() + time;
+    if (random().chance(0.1))
+      return pause_all(time);
+    if (random().chance(0.3))
+      return first.isolate_for(time);
+    first.pause_for(time);
+    auto* second = running_.at(random().below(running_.size()));
+    if (second == &first)
+      return;
+    const auto gap = random().between(time / 2, time); // the second has the slots of the first
+    run().schedule(gap, [second, time] { second->pause_for(time); });
+    paused_until_ += gap;
+  }
+
+  /// The process then has messages that it has yet to begin.
+  void pause_with_backlog(mail_process& one) {
+    request(one, 2 * names);
+    run().schedule(random().between(0ms, 40ms), [this, &one] {
+      if (!is_stopped())
+        pause(one);
     });
   }
 
-  // -- actors -------------------------------------------------------------------------------------
-
-  /// A false alarm takes all names from a process, except for those that are always on.
-  [[nodiscard]] bool holds(const mail_process& in, const mail::address& name) const {
-    return in.is_held()
-           && (name == always_on || in.origin().keeps_lease || !accused_.contains(in.token()));
+  /// The process that has taken over pauses in turn.
+  void on_trial(mail_process& in) override {
+    if (trouble_ == trouble::pauses && happens(0.05))
+      in.pause_for(random().between(0ms, 700ms));
   }
 
-  std::unique_ptr<mail::activation> start(mail_process& in, const mail::activation_start& what) {
-    std::erase_if(actors_, [](const auto& one) { return one.expired(); });
-    for (const auto& weak : actors_)
-      if (const auto other = weak.lock(); other->start.name == what.name && trusts_clocks())
-        require(!holds(*other->in, what.name) || !holds(in, what.name), "A7",
-                "two actors hold " + what.name);
-    if (what.token > lost_tokens_)
-      newest_[what.name] = std::max(newest_[what.name], what.token);
-    highest_ = std::max(highest_, what.token);
-    const auto added = std::make_shared<actor>(actor{&in, what, test_state::in(what.state)});
-    actors_.push_back(added);
-    return std::make_unique<modeled_actor>(*this, added);
-  }
-
-  static void end(actor& self) {
-    self.in->host->on_ended(self.start.name, self.start.number, "", self.in->now());
-  }
-
-  void handle(actor& self, const mail::timed_work& what) {
-    if (fails(what.id.value % 16 == 0 ? 0.8 : 0.01))
-      return end(self);
-    mail::timed_result done{{what.of, mail::ending::handled, what.body}};
-    if (fails(0.03)) {
-      done.how = mail::ending::refused;
-    } else if (format_ >= 2 && fails(0.04)) {
-      done.how = mail::ending::crashed;
-      done.again = {.pause = random().between(0ms, 400ms), .is_deferral = true};
-    } else {
-      change_state(self, done);
-    }
-    self.in->host->on_handled(self.start.number, done, self.in->now());
-  }
-
-  void change_state(actor& self, mail::timed_result& done) {
-    const auto next_message
-        = [&] { return test_message{std::stoull(done.of.name.substr(2)), ++last_number_}; };
-    self.state = {self.state.count + 1, random().next(), self.state.mark};
-    done.state = {wire::encode(self.state)};
-    done.erases = fails(0.03);
-    if (done.erases)
-      self.state = {};
-    if (format_ >= 3 && fails(0.2))
-      done.command = fails(0.2) ? bytes{"refused"} : wire::encode(any_letter(next_message()));
-    if (fails(0.3))
-      done.letters.push_back(any_letter(next_message()));
-    while (format_ >= 2 && fails(0.25)) {
-      auto& one = done.timers.emplace_back();
-      one.key = std::to_string(random().below(2));
-      one.delay = random().chance(0.3) ? 0ms : random().between(0ms, 600ms);
-      if (random().chance(0.7))
-        one.body = {wire::encode(next_message())};
+  void pause_all(interval time) {
+    count("pauses of all nodes");
+    for (auto* one : running_)
+      one->pause_for(time);
+    for (const auto node : run().nodes()) {
+      if (run().paused(node))
+        continue;
+      run().pause(node);
+      run().schedule(time, [this, node] {
+        if (std::ranges::count(run().nodes(), node) > 0 && run().paused(node))
+          run().resume(node);
+      });
     }
   }
 
-  void die_of(const test_message& what, mail_process& in) {
-    require(++deaths_[what.id()] <= 2 || !trusts_clocks(), "A9", "a message has ended three hosts");
-    in.crash();
+  /// Sends `process_ended` to the other hosts. It can be late, and it is wrong if the process runs.
+  void announce_end(const mail_process& of) {
+    const node_event ended{.what = node_event::kind::process_ended,
+                           .who = of.origin().node,
+                           .leader
+                           = random().chance(0.3) ? running_.front()->origin().node : member_id{},
+                           .risks_data = random().chance(0.3)};
+    for (auto* one : running_)
+      one->after(random().between(0ms, random().chance(0.2) ? 500ms : 50ms), [one, ended] {
+        if (one->host && one->origin().node != ended.who)
+          one->host->on_event(ended, one->now());
+      });
   }
 
-  // -- rules --------------------------------------------------------------------------------------
-
-  void follow(const change<updatable_mailboxes>& what) override {
-    seen_.trials += what.as<mail::begin>() ? 1 : 0;
-    if (const auto* joined = what.as<mail::join>();
-        joined && hosts_.insert(joined->command.host).second)
-      require(std::exchange(highest_, joined->reply) < joined->reply, "A5",
-              "a token does not rise");
-    if (const auto* raised = what.as<mailboxes::raise_version>())
-      format_ = std::max(format_, raised->command.version);
-    if (const auto* claimed = what.as<mail::claim>())
-      seen_.claims += claimed->command.turns.size();
-    if (const auto* erased = what.as<mail::erase_names>())
-      seen_.erasures += erased->reply.states;
-    if (const auto* joined = what.as<mail::introduce>())
-      leases_.emplace(joined->command.origin.node, joined->command.host);
-    if (const auto* report = what.as<mail::report_end>(); report && report->reply > 0) {
-      ++seen_.takeovers;
-      for (const auto& [node, token] : leases_)
-        if (node == report->command.node)
-          accused_.insert(token);
-    }
-    if (const auto* ended = what.as<mail::finish>())
-      follow_results(*ended);
-    if (const auto* ended = what.as<mail::finish_timed>()) {
-      seen_.timers += ended->command.results.front().timers.size();
-      follow_results(*ended);
-    }
-    if (const auto* ended = what.as<mail::finish_submitting>()) {
-      seen_.commands += ended->command.carried().size();
-      follow_results(*ended);
-    }
+  /// The process keeps its actors while it is paused.
+  void raise_false_alarm(mail_process& of) {
+    of.pause_for(random().between(0ms, 300ms));
+    announce_end(of);
   }
 
-  void follow_results(const auto& ended) {
-    for (std::size_t i = 0; i < ended.reply.verdicts.size(); ++i) {
-      const auto& one = ended.command.results[i];
-      const auto verdict = ended.reply.verdicts[i];
-      ++seen_.verdicts.at(static_cast<std::size_t>(verdict));
-      require(verdict == mail::verdict::outdated || one.of.token >= newest_[one.of.name], "A4",
-              "a finish applies after a later actor of " + one.of.name + " has begun");
-      if (verdict == mail::verdict::done)
-        finished_.insert(test_message::in(one.reply).id());
-    }
+  /// The margin covers the slowest clock.
+  [[nodiscard]] interval silence_limit() const { return contact_limit_ * 6 / 5; }
+  [[nodiscard]] bool is_silent(const mail_process& one) const override {
+    return one.silence() >= silence_limit();
   }
 
-  void lose_history() override {
-    is_restored_ = true;
-    format_ = 1;
-    salts_.clear(); // a backup can precede the salt of a waiting message
-    lost_tokens_ = highest_ + (std::uint64_t{1} << 32); // above all that the lost cluster drew
-    newest_.clear();
+  /// Reports each silence of a process up to three times, as a leader does. A report can be late.
+  void watch(const mail_process& one, int reports) {
+    const auto node = one.origin().node;
+    if (is_stopped() || &process_of(node) != &one || (one.is_dead() && reports == 3))
+      return;
+    if (!is_silent(one)) {
+      reports = 0;
+    } else if (reports < 3 && one.silence() >= (reports + 1) * silence_limit()) {
+      ++reports;
+      const mail::report_silence what{node, last_index(), random().chance(0.2)};
+      if (format() >= 5)
+        run().schedule(random().chance(0.2) ? random().between(0ms, 600ms) : 0ms,
+                       [this, what] { send(any_caller(), what); });
+    }
+    run().schedule(30ms, [this, &one, reports] { watch(one, reports); });
+  }
+
+  // -- the deadly name ----------------------------------------------------------------------------
+
+  [[nodiscard]] bool is_poisoned(const mail::address& name) {
+    if (trouble_ != trouble::deadly_name || name != deadly_name || format() < 5)
+      return false;
+    return poison_ == poison::all || (poison_ == poison::every_second && ++offered_ % 2 == 0);
+  }
+
+  /// Each message of the name renews that timer, as a watchdog would.
+  [[nodiscard]] bool sets_deadly_timer(const mail::address& name) const override {
+    return trouble_ == trouble::deadly_name && poison_ == poison::timers && name == deadly_name;
+  }
+
+  void on_kill() override {
+    if (trouble_ == trouble::deadly_name)
+      require(++deaths_ <= 3 + resumptions_ || !trusts_clocks(), "A18",
+              "a name has ended a fourth host");
+  }
+
+  /// Checks that the only trouble of the run has cost no more than it may.
+  void look_for_victims() {
+    if (trouble_ == trouble::pauses)
+      return send(any_caller(), mail::get_usage{}, [this](const auto& got) {
+        require(!got.reply || got.reply->set_aside == 0 || !is_undisturbed(), "A15",
+                "pauses have set a message aside");
+      });
+    list_pauses([this](const mail::list_pauses::item& one) {
+      require(one.name == deadly_name || !is_undisturbed(), "A18",
+              "the bystander " + one.name + " is paused");
+      count("pauses of a deadly name", std::exchange(deaths_seen_, deaths_) != deaths_ ? 1 : 0);
+      if (happens(0.2)) {
+        ++resumptions_;
+        resume(one);
+      }
+    });
+  }
+
+  // -- operators ----------------------------------------------------------------------------------
+
+  void operate() {
+    if (random().chance(0.1))
+      send(any_caller(), mail::erase_names{.name = busy_name()});
+    else if (random().chance(0.08))
+      send(any_caller(), mail::set_limits{{.mailbox_max = 2 + random().below(20),
+                                           .bytes_max = fails(0.2) ? 1'000U : 1'000'000U}});
+    else if (random().chance(0.2))
+      empty_aside();
+    else if (random().chance(0.35))
+      send(any_caller(), mail::set_state{.name = busy_name(),
+                                         .state = {wire::encode(test_state{0, random().next()})}});
+    else if (random().chance(0.25))
+      set_aside_any();
+    else if (random().chance(0.5))
+      pause_names();
+    else
+      list_pauses([this](const mail::list_pauses::item& one) { resume(one); });
+  }
+
+  /// Prefers the names that have actors.
+  [[nodiscard]] mail::address busy_name() {
+    auto all = actors();
+    std::erase_if(all, [](const auto& one) { return one->in->is_dead(); });
+    return all.empty() || random().chance(0.3) ? any_name() : random().pick(all)->start.name;
+  }
+
+  /// Sends a command after the reply that is being handled.
+  void send_next(const auto& what) {
+    run().schedule(0ms, [this, what] { send(any_caller(), what); });
+  }
+
+  /// Revives the harmless messages, and erases some of all.
+  void empty_aside() {
+    send(any_caller(), mail::list_aside{}, [this](const auto& got) {
+      for (const auto& one : got.reply.value_or(mail::list_aside::reply{}).items) {
+        if (happens(0.3))
+          send_next(mail::erase{one.id});
+        else if (!test_message::in(one.body.data).is_deadly && !is_stopped())
+          send_next(mail::revive{one.id});
+      }
+    });
+  }
+
+  void set_aside_any() {
+    send(any_caller(), mail::describe_name{.name = busy_name()}, [this](const auto& got) {
+      if (got.reply && !got.reply->messages.empty())
+        send_next(mail::set_aside{random().pick(got.reply->messages).id});
+      if (got.reply && !got.reply->timers.empty())
+        send_next(mail::set_aside{random().pick(got.reply->timers).id});
+    });
+  }
+
+  /// The prefix "k/1" covers three names. The operator then waits for the hosts.
+  void pause_names() {
+    const bool is_prefix = random().chance(0.4);
+    const auto name = !is_prefix ? busy_name() : random().chance(0.3) ? "k/" : "k/1";
+    send(any_caller(), mail::pause_names{.name = name, .is_prefix = is_prefix},
+         [this](const auto& got) {
+           for (const auto time : {0ms, 10ms, 100ms})
+             if (got.reply && !is_stopped())
+               run().schedule(time, [this] { list_pauses([](const auto&) {}); });
+         });
+  }
+
+  void list_pauses(const std::function<void(const mail::list_pauses::item&)>& each) {
+    send(any_caller(), mail::list_pauses{}, [this, each](const auto& got) {
+      if (!got.reply || got.is_lost)
+        return;
+      on_pauses(*got.reply, got.index);
+      std::ranges::for_each(got.reply->items, each);
+    });
+  }
+
+  void resume(const mail::pause_scope& one) {
+    send_next(mail::resume_names{.name = one.name, .is_prefix = one.is_prefix});
+  }
+
+  // -- the end ------------------------------------------------------------------------------------
+
+  /// The node of one host may apply nothing from now on. A host of version 1 would set each tick
+  /// aside that cancels its timer, so it finally leaves.
+  void calm_down() {
+    if (calm_for_ == 0ms && random().chance(0.4))
+      running_.front()->stall_for(1h);
+    for (auto* one : running_)
+      if (calm_for_ == 10s && one->release() == host_release::version_1)
+        one->leave();
+    if (calm_for_ % 500ms == 0ms && !undone_.empty()) {
+      list_pauses([this](const mail::list_pauses::item& one) { resume(one); });
+      look_for_rest();
+    }
+    calm_for_ += 20ms;
   }
 
   std::string left_in(const updatable_mailboxes& last) override {
@@ -413,14 +409,18 @@ private:
   }
 
   void look_for_rest() {
-    const auto open = std::make_shared<std::size_t>(running_.size() + 1);
+    const auto open = std::make_shared<std::size_t>(running_.size() + 2);
     const auto judge = [this, open](bool holds, const std::string& otherwise) {
       if (!holds && !undone_.empty())
         undone_ = "A8: " + otherwise;
       else if (--*open == 0)
         undone_.clear();
     };
-    send(any_caller(), mailboxes::get_usage{}, [judge](const auto& got) {
+    const auto is_always_on = [](const auto& one) {
+      return one->start.name == always_on && one->in->is_held() && !one->is_stopping;
+    };
+    judge(std::ranges::any_of(actors(), is_always_on), "the name that is always on has no actor");
+    send(any_caller(), mail::get_usage{}, [judge](const auto& got) {
       judge(got.reply && got.reply->waiting + got.reply->delayed == 0, "messages still wait");
     });
     for (const auto* one : running_)
@@ -433,48 +433,58 @@ private:
       });
   }
 
-  void check_run() override {
-    for (const auto& id : unsent_)
-      require(!finished_.contains(id), "A1", "a message has run although its caller was refused");
-  }
-
-  totals& seen_;
+  trouble trouble_;
+  bool is_hasty_ = false; ///< it skips versions
+  double update_chance_ = 0;
+  double old_chance_ = 0;
+  double death_chance_ = 0;
+  interval contact_limit_{0};
   std::deque<mail_process> all_;
   std::array<mail_process*, 3> running_ = {};
   std::map<const mail_process*, std::uint64_t> senders_;
-  std::vector<std::weak_ptr<actor>> actors_;
-  std::map<const mail_process*, std::weak_ptr<bool>> threads_;
-  std::map<mail::address, fencing_token> newest_; ///< of each name's actors
-  fencing_token highest_;
-  fencing_token lost_tokens_;
-  std::set<structures::holder_id> hosts_;
-  std::set<test_message::key> finished_;
-  std::set<test_message::key> unsent_;
-  std::map<test_message::key, int> deaths_;
-  std::uint64_t last_number_ = 0;
-  std::set<std::pair<member_id, fencing_token>> leases_;
-  std::set<fencing_token> accused_; ///< the leases that a report may have ended
-  double update_chance_ = 0;
-  std::uint32_t format_ = 1;
-  std::map<mail::message_number, std::uint64_t> salts_;
-  bool is_restored_ = false;
+  instant paused_until_ = {};
+  poison poison_ = poison::all;
+  int offered_ = 0;     ///< messages to the deadly name
+  int deaths_ = 0;      ///< that they have caused
+  int deaths_seen_ = 0; ///< at its newest pause
+  int resumptions_ = 0;
   std::string undone_ = "A8: there is no leader";
   interval calm_for_{0};
 };
 
+/// Requires each of the events, and prints the numbers of all.
+void check_runs(trouble kind, std::uint64_t seeds, std::initializer_list<std::string_view> events) {
+  event_totals seen;
+  if (check_random_runs<mail_run>(seeds, seen, kind) >= seeds)
+    for (const auto event : events)
+      CHECK_MESSAGE(seen[event] > 0, "the runs had no ", event);
+  std::string text;
+  for (const auto& [event, times] : seen)
+    text += (text.empty() ? "" : ", ") + std::to_string(times) + " " + std::string{event};
+  MESSAGE(text);
+}
+
 TEST_CASE(
     "A1 to A10, A13: each message changes the state of its named actor once, under all faults") {
-  totals seen;
-  if (check_random_runs<mail_run>(20, seen) >= 10)
-    CHECK(
-        std::min({std::ranges::min(seen.verdicts), seen.answers, seen.trials, seen.takeovers,
-                  seen.timers, seen.erasures, seen.claims, seen.commands, seen.lapses, seen.stalls})
-        > 0);
-  MESSAGE(seen.verdicts[0], " done, ", seen.verdicts[1], " outdated, ", seen.verdicts[2],
-          " repeated, ", seen.verdicts[3], " set aside, ", seen.trials, " trials, ", seen.takeovers,
-          " takeovers, ", seen.timers, " timers, ", seen.erasures, " erasures, ", seen.claims,
-          " claims, ", seen.commands, " commands, ", seen.lapses, " lapses, ", seen.stalls,
-          " stalls");
+  check_runs(trouble::any, 16,
+             {"done", "outdated", "repeated", "set aside", "answers", "trials", "takeovers",
+              "timers", "erasures", "claims", "commands", "lapses", "stalls", "silences",
+              "replaced states", "messages set aside by an operator"});
+}
+
+TEST_CASE(
+    "A17, A19, A20: operators pause and repair actors that ask each other and repeat timers") {
+  check_runs(trouble::operators, 8,
+             {"pauses that all hosts knew", "replaced states", "messages set aside by an operator",
+              "ticks", "inner replies", "inner refusals", "repeated inner requests"});
+}
+
+TEST_CASE("A14 to A16: processes that pause in turn hold no name twice, and fail no attempt") {
+  check_runs(trouble::pauses, 8, {"silences", "doubts", "trials"});
+}
+
+TEST_CASE("A18: a name whose messages end their process is paused after three deaths") {
+  check_runs(trouble::deadly_name, 8, {"pauses of a deadly name"});
 }
 
 } // namespace mailboxes_runs_test

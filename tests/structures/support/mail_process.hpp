@@ -16,6 +16,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,6 +27,9 @@ namespace structure_support {
 
 using namespace understudy;
 namespace mail = structures::mail;
+
+/// The newest version of `mailboxes` whose requests a host sends.
+enum class host_release : std::uint8_t { version_1, version_4, present };
 
 class mail_process final : structures::detail::singleton_driver, mail::call_driver {
 public:
@@ -38,7 +42,7 @@ public:
         start = {};
     /// Returns the delay of a command of the host, which may then arrive after its own repetition.
     std::function<interval()> lag = {};
-    bool lacks_version_2 = false; ///< the host sends only the requests of version 1
+    host_release release = host_release::present;
   };
 
   mail_process(surroundings in, member_id node, std::int64_t clock_permille, mail::host_terms terms,
@@ -50,7 +54,7 @@ public:
   }
 
   [[nodiscard]] instant now() const { return clock_.local(in_.run->now()); }
-  [[nodiscard]] bool is_old() const { return in_.lacks_version_2; }
+  [[nodiscard]] host_release release() const { return in_.release; }
   [[nodiscard]] bool is_dead() const { return is_dead_; }
   /// Returns true if its node has long failed all commands, such as after an eviction.
   [[nodiscard]] bool is_cut_off() const { return failing_since_ < now() - std::chrono::seconds{5}; }
@@ -58,6 +62,15 @@ public:
   [[nodiscard]] bool is_held() const { return !is_dead_ && now() < held_until_; }
   [[nodiscard]] structures::fencing_token token() const { return token_; }
   [[nodiscard]] const mail::host_origin& origin() const { return terms_.origin; }
+
+  /// Returns the time since its last call that got through, or 0 while its node would probe.
+  [[nodiscard]] interval silence() const {
+    const auto time = in_.run->now();
+    return is_dead_ || time < std::max(resumes_, isolated_until_) ? time - heard_ : interval{0};
+  }
+
+  /// Returns true if the leader was slow twice in a row, after which its host trusts late replies.
+  [[nodiscard]] bool has_slow_leader() const { return slow_replies_ >= 2; }
 
   void pause_for(interval time) { resumes_ = std::max(resumes_, in_.run->now() + time); }
   /// Its queries get no reply for that time, as at a node with a full disk.
@@ -86,8 +99,9 @@ public:
   const member_id at;
   mail::sender sender;
   std::optional<mail::host> host;
-  std::uint64_t lapses = 0; ///< that the cluster has ended
-  bool has_stalled = false; ///< its host has given up for that reason
+  std::map<mail::address, mail::turn_number> judged; ///< the newest attempts with a verdict
+  std::uint64_t lapses = 0;                          ///< that the cluster has ended
+  bool has_stalled = false;                          ///< its host has given up for that reason
 
 private:
   /// Drops the replies for a host that has ended.
@@ -96,18 +110,23 @@ private:
     explicit lease_driver(mail_process& in) : in_{in} {}
 
     void call(request_body what, interval deadline, taker then) override {
-      if (const auto* asked = std::get_if<query>(&what);
-          asked && in_.in_.lacks_version_2 && is_newer_take(asked->body))
-        return in_.after({}, [this, then, token = in_.token_] {
-          if (in_.host && in_.token_ == token)
-            then(fail(errc::undecodable), in_.now());
-        });
+      const auto take = [this, then, token = in_.token_](const expected<reply>& got, instant time) {
+        if (in_.host && in_.token_ == token)
+          then(got, time);
+      };
+      if (is_too_new(what))
+        return in_.after({}, [this, take] { take(fail(errc::undecodable), in_.now()); });
       const auto lag = std::holds_alternative<command>(what) ? in_.in_.lag() : interval{0};
-      in_.call_after(lag, what, deadline,
-                     [this, then, token = in_.token_](const auto& got, instant time) {
-                       if (in_.host && in_.token_ == token)
-                         then(got, time);
-                     });
+      in_.call_after(
+          lag, what, deadline,
+          [this, what, take, sent = in_.now()](expected<reply> got, instant time) {
+            if (got && checks_contact(what) && !in_.has_slow_leader())
+              in_.slow_replies_
+                  = time - sent > in_.terms_.contact_limit / 2 ? in_.slow_replies_ + 1 : 0;
+            if (got && in_.release() == host_release::version_4 && is<mail::take_full>(what))
+              got->body = without_version_5(got->body);
+            take(got, time);
+          });
     }
     std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
       return in_.in_.start(in_, what);
@@ -122,7 +141,9 @@ private:
     [[nodiscard]] structures::detail::lease_state lease() const override {
       return {in_.is_held() ? in_.held_until_ - in_.now() : interval{0}, in_.lapses};
     }
-    void record(const mail::timed_work&, const structures::detail::attempt_record&) override {}
+    void record(const mail::timed_work& what, const structures::detail::attempt_record&) override {
+      in_.judged[what.of.name] = what.of.turn;
+    }
     /// A real host does not join again while its node is unfit.
     void on_unfit(structures::detail::unfitness why) override {
       in_.has_stalled = why == structures::detail::unfitness::node_stalls;
@@ -130,10 +151,31 @@ private:
     }
 
   private:
-    static bool is_newer_take(const bytes& asked) {
-      const auto tag = asked.text().front();
-      return tag == encode_query<structures::mailboxes>(mail::take_timed{}).text().front()
-             || tag == encode_query<structures::mailboxes>(mail::take_full{}).text().front();
+    template <class Query> [[nodiscard]] static bool is(const request_body& what) {
+      static const auto tag = encode_query<structures::mailboxes>(Query{}).text().front();
+      const auto* asked = std::get_if<query>(&what);
+      return asked && asked->body.text().front() == tag;
+    }
+
+    [[nodiscard]] static bool checks_contact(const request_body& what) {
+      static const auto tag = encode_command<structures::mailboxes>(mail::enlist{}).text().front();
+      if (const auto* written = std::get_if<command>(&what))
+        return written->body.text().front() == tag;
+      return is<mail::take_guarded>(what)
+             && std::get<query>(what).at_least == detail::only_at_leader;
+    }
+
+    [[nodiscard]] bool is_too_new(const request_body& what) const {
+      return (in_.release() < host_release::present && is<mail::take_guarded>(what))
+             || (in_.release() < host_release::version_4
+                 && (is<mail::take_full>(what) || is<mail::take_timed>(what)));
+    }
+
+    /// An older host ignores that version. The present code does so only if it cannot see it.
+    [[nodiscard]] static bytes without_version_5(const bytes& body) {
+      auto found = decode_reply<mail::take_full>(body).value();
+      found.format = std::min(found.format, 4U);
+      return wire::encode(found);
     }
 
     mail_process& in_;
@@ -203,8 +245,10 @@ private:
               then(got, now());
           };
     after(deadline, [end] { end(fail(errc::outcome_unknown)); });
-    if (in_.run->now() < isolated_until_
-        || (in_.run->now() < stalls_until_ && std::holds_alternative<query>(what)))
+    if (in_.run->now() < isolated_until_)
+      return;
+    heard_ = in_.run->now();
+    if (in_.run->now() < stalls_until_ && std::holds_alternative<query>(what))
       return;
     in_.run->schedule(lag, [this, what, end] {
       if (has_node())
@@ -227,6 +271,7 @@ private:
   void start_actor(structures::fencing_token token, instant held_until) override {
     token_ = token;
     held_until_ = held_until;
+    slow_replies_ = 0;
     host.emplace(driver_, token, terms_);
     after({}, [] {});
   }
@@ -259,6 +304,8 @@ private:
   instant resumes_ = {};
   instant stalls_until_ = {};
   instant isolated_until_ = {};
+  instant heard_ = in_.run->now();
+  int slow_replies_ = 0; ///< in a row, to the calls with which its host checks its contact
   instant failing_since_ = instant::max();
   bool is_on_node_ = std::ranges::count(in_.run->nodes(), at) > 0;
   bool is_dead_ = false;
