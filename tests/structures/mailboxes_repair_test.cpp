@@ -244,6 +244,11 @@ TEST_CASE_FIXTURE(crashes, "the third death pauses a name, even after a good mes
     apply(mail::resume_names{"k", "a"});
     CHECK(runnable().size() == 2);
   }
+  SUBCASE("also after a trial that its host has dropped") {
+    die_with({"k/b", "k/a"});
+    CHECK(runnable() == names{"k/b"});
+    CHECK(usage().set_aside == 1);
+  }
   SUBCASE("but no bystander") {
     die_with({"k/a", "k/b"});
     CHECK(ask(mail::list_pauses{}).items.empty());

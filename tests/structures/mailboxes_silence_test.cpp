@@ -60,6 +60,16 @@ TEST_CASE_FIXTURE(silence, "a doubt ends when the old host has certainly stopped
   CHECK(taken().contested.size() == mail::slot_count);
 }
 
+TEST_CASE_FIXTURE(silence, "a pause waits for the lease of a silent host") {
+  add_host({{2}, 2});
+  report({1});
+  apply(mail::pause_names{"k", "a"});
+  apply(mail::claim{.host = host, .number = 1, .placement = taken().seen.placement});
+  CHECK(ask(mail::list_pauses{}).unaware.at(0) == "first, which is silent");
+  wait(lease);
+  CHECK(ask(mail::list_pauses{}).unaware.empty());
+}
+
 TEST_CASE_FIXTURE(silence, "another host of the same start ends no doubt") {
   add_host({{2}, 2});
   report({1});

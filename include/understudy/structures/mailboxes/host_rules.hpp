@@ -108,10 +108,12 @@ inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& a
   if (claim.is_complete)
     suspect_claims_of(in, host, claim);
   auto trials = open_trials(in, host);
-  if (trials.size() == 1 && in.is_on_trial(trials.front().name)) {
-    in.pause({trials.front().name},
+  // An enlisted host has dropped all other trials before it begins that of a name on trial.
+  const bool is_lone = trials.size() == 1 || (!trials.empty() && in.takeovers.is_enlisted(host));
+  if (is_lone && in.is_on_trial(trials.back().name)) {
+    in.pause({trials.back().name},
              "its handlers keep ending their hosts, the last time with "
-                 + mail_store::label_of(in.messages.first().at(trials.front().turn)),
+                 + mail_store::label_of(in.messages.first().at(trials.back().turn)),
              at);
     trials.clear();
   }

@@ -57,6 +57,9 @@ inline bool apply_resume(mail_store& in, const mail::resume_names& c, const appl
     found.unaware.push_back((label.empty() ? "host " + std::to_string(host.token.value) : label)
                             + (is_current ? "" : ", which may have an older release"));
   }
+  for (const auto& [id, doubt] : in.takeovers.doubts())
+    if (!found.items.empty())
+      found.unaware.push_back(doubt.host.origin.label + ", which is silent");
   return found;
 }
 
