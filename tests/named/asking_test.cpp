@@ -10,6 +10,7 @@
 #include "support/eventually.hpp"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <csignal>
@@ -156,6 +157,21 @@ TEST_CASE_FIXTURE(on_bench, "a refusal is a no, and the next attempt asks again"
         })
         == 2);
   CHECK(run([](const self& me) { return me.request("bob", add{-9}).value_or(-1); }) == -1);
+}
+
+TEST_CASE_FIXTURE(on_bench, "a handler waits for the end of its target's pause") {
+  REQUIRE(bench.host({purses_with([](const self& me) {
+    const auto paid = me.request("bob", add{});
+    if (!paid)
+      refuse(paid.error().detail);
+    return me.state().cents = *paid;
+  })}));
+  REQUIRE(bench.submit(to_member<purses>(mailboxes::pause_names{"purse", "bob"})));
+  REQUIRE(bench.send<purse>("ann", act{}));
+  REQUIRE(bench.advance(1min));
+  REQUIRE(bench.submit(to_member<purses>(mailboxes::resume_names{"purse", "bob"})));
+  REQUIRE(bench.advance(1s));
+  CHECK(cents_of("ann") == 1);
 }
 
 TEST_CASE_FIXTURE(on_bench, "a request to the handler's own name is refused") {
@@ -308,6 +324,56 @@ TEST_CASE_FIXTURE(on_node, "handlers that fill their pool with requests all get 
   const auto part = host(asks, {.attempts = 1, .threads_max = threads});
   for (auto& one : open)
     CHECK(got(std::move(one)) == 2);
+}
+
+TEST_CASE_FIXTURE(on_node, "a handler that fills its pool gets the refusals of its targets") {
+  const auto asks = [](const self& me) {
+    if (me.name() != "ann")
+      refuse("no");
+    return (me.request("bob", act{}) ? 0 : 1) + (me.request("cy", act{}) ? 0 : 1);
+  };
+  const auto part = host(asks, {.threads_max = 1});
+  CHECK(got(names.request<purse>("ann", act{})) == 2);
+}
+
+TEST_CASE_FIXTURE(on_node, "the calls that a handler does not await are not refused or ended") {
+  std::future<expected<int>> changed;
+  const auto begins = [&](const self& me) {
+    if (me.state().cents > 0)
+      throw std::runtime_error{"a later message fails"};
+    changed = names.wait_for_change<purse>("cy", balance{}, 0, 1h);
+    for (const auto to : {me.name(), std::string_view{"bob"}})
+      names.async_request<purse>({}, to, add_slowly{}).then([this](const expected<int>& sum) {
+        events += sum.value_or(0);
+      });
+    return 0;
+  };
+  const auto part = host(begins, {.attempts = 1, .threads_max = 1});
+  REQUIRE(got(names.request<purse>("ann", act{})));
+  CHECK(eventually([&] { return events == 2; }));
+  CHECK_FALSE(got(names.request<purse>("ann", act{})));
+  REQUIRE(got(names.request<purse>("cy", add{})));
+  CHECK(got(std::move(changed)) == 1);
+}
+
+TEST_CASE_FIXTURE(on_node, "a client takes a request for another host although the pool is full") {
+  const auto asks = [this](const self& me) {
+    const auto host_of = [&](const std::string& name) {
+      return got(first.member<purses>().query(mailboxes::describe_name{"purse", name}))->host;
+    };
+    std::string other = "x";
+    while (host_of(other) == host_of(std::string{me.name()}))
+      other += 'x';
+    return names.request<purse>(other, add_slowly{}).get().value();
+  };
+  const std::array hosts{host(asks, {.attempts = 1, .threads_max = 1}),
+                         host(asks, {.attempts = 1, .threads_max = 1})};
+  const auto has_half = [](const metric& one) {
+    return one.name == "understudy_named_slots" && one.samples.at(0).value == 128;
+  };
+  for (const auto& one : hosts)
+    REQUIRE(eventually([&] { return std::ranges::any_of(one.metrics(), has_half); }));
+  CHECK(got(names.request<purse>("ann", act{})) == 1);
 }
 
 TEST_CASE_FIXTURE(on_node, "a client refuses the requests of a handler that could never end") {

@@ -142,6 +142,13 @@ TEST_CASE("a log that grows during each snapshot never takes the space of that s
   }
 }
 
+TEST_CASE("a log of one segment leaves the space for a snapshot too") {
+  bench b{2 * image + segment + segment / 3};
+  b.fill();
+  CHECK(b.take_snapshot(b.stored()));
+  CHECK(b.store.sync());
+}
+
 TEST_CASE("a log that grows after a restart leaves the space for a snapshot") {
   bench b{2 * image + 3 * segment};
   REQUIRE(b.store.close());

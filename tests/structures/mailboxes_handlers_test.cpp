@@ -177,6 +177,13 @@ TEST_CASE_FIXTURE(asking, "a pause refuses only the request that no attempt has 
   CHECK(request(attempt_of("outer"), "pay", 1) == errc::overloaded);
 }
 
+TEST_CASE_FIXTURE(asking, "a handler can ask while the mailboxes refuse callers") {
+  apply(mail::letter{"inner", text(std::string(1'000, 'x'))});
+  apply(mail::set_limits{{.mailbox_max = 1, .bytes_max = 1'000}});
+  CHECK(request(first) == errc::none);
+  CHECK(request(first, std::string(1'000, 'x'), 1) == errc::overloaded);
+}
+
 TEST_CASE_FIXTURE(asking, "the keys of a handler's requests end with its message") {
   request(first);
   end("inner");

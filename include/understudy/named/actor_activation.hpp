@@ -82,8 +82,8 @@ public:
     understudy::detail::kill_urgently(forget_type(actor_));
     if (const auto in_use = place_.lock())
       in_use->abandon();
-    if (serving_.link->message != 0)
-      serving_.link->calls->stop();
+    if (const std::uint64_t open = serving_.link->message; open != 0)
+      serving_.link->calls->stop(open);
   }
 
   void handle(const mail::timed_work& what, std::uint32_t version) override {

@@ -13,6 +13,7 @@
 #include <understudy/named/open_calls.hpp>
 
 #include <algorithm>
+#include <bitset>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -30,6 +31,16 @@ public:
   cluster_port(caf::actor_system& system, call_source source, interval handle_limit)
       : system_{system}, source_{std::move(source)},
         timeout_{std::min<interval>(handle_limit + std::chrono::minutes{2}, duration_max)} {}
+
+  void note_slots(const std::bitset<mail::slot_count>& owned) {
+    const std::lock_guard lock{mutex_};
+    owned_ = owned;
+  }
+
+  [[nodiscard]] bool serves(const mail::address& name) const override {
+    const std::lock_guard lock{mutex_};
+    return owned_[mail::slot_of(name)];
+  }
 
   call_result request(mail::letter what, mail::asker by,
                       const understudy::detail::kind_outline& types, const patience& how) override {
@@ -70,7 +81,9 @@ private:
       call_result value;
     };
     const auto own = std::make_shared<slot>();
-    begin([own](expected<bytes> got) {
+    begin([own, on_result = how.on_result](expected<bytes> got) {
+      if (on_result)
+        on_result(got);
       const std::lock_guard lock{own->mutex};
       own->value = std::move(got);
       own->is_filled.notify_one();
@@ -91,7 +104,8 @@ private:
   caf::actor_system& system_;
   const call_source source_;
   const interval timeout_;
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
+  std::bitset<mail::slot_count> owned_;
   std::shared_ptr<shared_sender> sender_;
 };
 
@@ -113,19 +127,49 @@ private:
   return fail(errc::stopped, "the attempt of " + by.link->name + " has ended");
 }
 
-/// Sends the request of the last thread that could run its target. Without a quick reply, the
-/// attempt is deferred and so frees that thread. The next attempt finds the request by its key.
+/// Returns the refusal that the newest such request got after its attempt was deferred. `mailboxes`
+/// keeps no refusal, so each repetition would run the target again, and be deferred again.
+[[nodiscard]] inline call_result late_refusal(const open_calls& of, const mail::address& to,
+                                              std::uint32_t count, std::uint64_t digest) {
+  const auto found = of.requests.find({to, count});
+  if (found == of.requests.end() || found->second->digest != digest)
+    return {};
+  const std::lock_guard lock{found->second->mutex};
+  return found->second->refusal;
+}
+
+/// Defers the attempt while its target is paused or busy, which must not count as a no. The last
+/// thread that could run the target is deferred too, unless its reply is quick. The next attempt
+/// finds the request by its key.
 [[nodiscard]] inline call_result request_or_defer(serving_state& by, call_port& port,
                                                   mail::letter what, mail::asker asker,
                                                   const understudy::detail::kind_outline& types) {
   constexpr interval time_per_try = std::chrono::milliseconds{100};
-  const auto wait = by.link->calls->begin_wait(*by.link, what, true);
-  call_port::patience how{by.link->calls->stop_token(*by.link)};
+  constexpr interval busy_pause = std::chrono::seconds{1};
+  auto& calls = *by.link->calls;
+  if (by.current.asked.size() == 1 && std::exchange(calls.deferred, {}) != by.current.id)
+    calls.requests.clear();
+  const auto digest = digest_of(what.body.data.view());
+  if (auto refusal = late_refusal(calls, what.to, asker.count, digest))
+    return refusal;
+  const auto sent = calls.requests[{what.to, asker.count}]
+      = std::make_shared<open_calls::request>(digest);
+  const auto wait = calls.begin_wait(*by.link, what, true);
+  call_port::patience how{calls.stop_token(*by.link)};
+  how.on_result = [sent](const expected<bytes>& got) {
+    if (const std::lock_guard lock{sent->mutex}; !got && got.error().code == errc::rejected)
+      sent->refusal = got;
+  };
   if (wait.fills_pool) // a first attempt rarely has a stored reply
     how.limit = time_per_try * static_cast<int>(std::min<std::uint64_t>(by.current.tries - 1, 100));
   auto got = port.request(std::move(what), std::move(asker), types, how);
-  if (!got && wait.fills_pool)
-    by.effects->again = {.is_deferral = true};
+  const bool is_busy = got && !*got && got->error().code == errc::overloaded;
+  if (is_busy || (!got && wait.fills_pool)) {
+    by.effects->again = {.pause = is_busy ? busy_pause : interval{0}, .is_deferral = true};
+    calls.deferred = by.current.id;
+  }
+  if (is_busy)
+    by.decide(mail::ending::crashed, got->error().detail);
   return got;
 }
 

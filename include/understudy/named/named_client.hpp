@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <exception>
 #include <future>
 #include <memory>
@@ -51,6 +52,9 @@ namespace detail {
 using understudy::detail::name_query;
 using understudy::detail::name_reply;
 
+/// Only a future can block the handler that makes a call.
+enum class call_form : std::uint8_t { callback, future, plain_send };
+
 /// The sender that all `named_client`s of one node or client share.
 class shared_sender;
 
@@ -62,11 +66,12 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
                                  understudy::detail::http_caller http = {},
-                                 bool is_plain_send = false);
+                                 call_form form = call_form::callback);
 
 /// See `name_reader::add`. `then` runs in the reader's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
-                              const std::stop_token& stop, result_taker<name_reply> then);
+                              const std::stop_token& stop, result_taker<name_reply> then,
+                              call_form form = call_form::callback);
 
 /// Fails with `timed_out` if the caller has waited in vain.
 [[nodiscard]] UNDERSTUDY_SEAM expected<bytes> body_of(expected<name_reply> got);
@@ -182,8 +187,8 @@ template <actor_kind K> using named_actor = typename detail::kind_interface<K>::
 /// thread-safe and non-blocking. Each `async_` function takes a callback or a coroutine.
 ///
 /// A handler should prefer `named::request`, because each of its attempts sends a new message here.
-/// Its calls end when its attempt is discarded. Its requests are refused if they go to its own
-/// name, or if they need a thread of its kind while all other threads wait for such requests.
+/// Its futures end when its attempt is discarded. A `request` is refused if it goes to the
+/// handler's name, or if it needs a thread of this host while all of them wait for such requests.
 class named_client {
 public:
   /// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine.
@@ -203,8 +208,8 @@ public:
   template <actor_kind K, class M>
   [[nodiscard]] std::future<expected<mail::reply_of<M>>>
   request(std::string_view name, const M& what, idempotency_key key = {}) const {
-    return detail::as_future<mail::reply_of<M>>(
-        sending<K, mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
+    return detail::as_future<mail::reply_of<M>>(sending<K, mail::reply_of<M>>(
+        detail::call_form::future, detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   template <actor_kind K, class M>
@@ -212,7 +217,8 @@ public:
                      idempotency_key key = {}) const {
     return detail::as_deferred<mail::reply_of<M>>(
         std::move(on),
-        sending<K, mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
+        sending<K, mail::reply_of<M>>(detail::call_form::callback,
+                                      detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   /// Succeeds once the message is accepted. It enters its mailbox after `delay`, or now if that is
@@ -221,30 +227,32 @@ public:
   [[nodiscard]] std::future<expected<void>> send(std::string_view name, const M& what,
                                                  any_interval delay = {},
                                                  idempotency_key key = {}) const {
-    return detail::as_future<void>(
-        sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
+    return detail::as_future<void>(sending<K, void>(
+        detail::call_form::future, detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
   template <actor_kind K, class M>
   auto async_send(executor on, std::string_view name, const M& what, any_interval delay = {},
                   idempotency_key key = {}) const {
     return detail::as_deferred<void>(
-        std::move(on), sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
+        std::move(on), sending<K, void>(detail::call_form::callback,
+                                        detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
   /// Runs a query on the committed state. It starts no actor, and waits for no message.
   template <actor_kind K, query_of<K> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>> query(std::string_view name, const Q& what,
                                                                const read_options& how = {}) const {
-    return detail::as_future<typename Q::reply>(
-        asking<typename Q::reply>(detail::try_query<K>(name, what, how)));
+    return detail::as_future<typename Q::reply>(asking<typename Q::reply>(
+        detail::call_form::future, detail::try_query<K>(name, what, how)));
   }
 
   template <actor_kind K, query_of<K> Q>
   auto async_query(executor on, std::string_view name, const Q& what,
                    const read_options& how = {}) const {
     return detail::as_deferred<typename Q::reply>(
-        std::move(on), asking<typename Q::reply>(detail::try_query<K>(name, what, how)));
+        std::move(on), asking<typename Q::reply>(detail::call_form::callback,
+                                                 detail::try_query<K>(name, what, how)));
   }
 
   /// Returns the reply to a query as soon as it differs from `known`. Fails with `timed_out` after
@@ -254,8 +262,8 @@ public:
   [[nodiscard]] std::future<expected<typename Q::reply>>
   wait_for_change(std::string_view name, const Q& what, const typename Q::reply& known,
                   any_interval limit, const std::stop_token& stop = {}) const {
-    return detail::as_future<typename Q::reply>(
-        asking<typename Q::reply>(detail::try_query<K>(name, what, {}, &known, limit), stop));
+    return detail::as_future<typename Q::reply>(asking<typename Q::reply>(
+        detail::call_form::future, detail::try_query<K>(name, what, {}, &known, limit), stop));
   }
 
   template <actor_kind K, query_of<K> Q>
@@ -264,7 +272,8 @@ public:
                              const std::stop_token& stop = {}) const {
     return detail::as_deferred<typename Q::reply>(
         std::move(on),
-        asking<typename Q::reply>(detail::try_query<K>(name, what, {}, &known, limit), stop));
+        asking<typename Q::reply>(detail::call_form::callback,
+                                  detail::try_query<K>(name, what, {}, &known, limit), stop));
   }
 
   /// Returns the committed state, or the initial state of a new name. It starts no actor.
@@ -281,26 +290,28 @@ public:
 
 private:
   template <class K, class Reply>
-  [[nodiscard]] auto sending(expected<mail::letter> what, bool wants_answer,
+  [[nodiscard]] auto sending(detail::call_form form, expected<mail::letter> what, bool wants_answer,
                              idempotency_key key) const {
-    return [by = sender_, what = std::move(what), wants_answer, limit = timeout_,
+    return [form, by = sender_, what = std::move(what), wants_answer, limit = timeout_,
             own_key = std::string{key.value_or("")}](auto then) {
       auto decode = [then = std::move(then)](const expected<bytes>& got) {
         then(detail::read_answer<Reply>(got));
       };
       detail::send_letter(*by, what, wants_answer, limit, std::move(decode), own_key,
-                          &understudy::detail::outline_of_kind<K>);
+                          &understudy::detail::outline_of_kind<K>, {}, form);
     };
   }
 
   template <class Reply>
-  [[nodiscard]] auto asking(expected<detail::name_query> what,
+  [[nodiscard]] auto asking(detail::call_form form, expected<detail::name_query> what,
                             const std::stop_token& stop = {}) const {
-    return [by = sender_, what = std::move(what), stop, limit = timeout_](auto then) {
-      detail::ask_name(*by, what, limit, stop,
-                       [then = std::move(then)](expected<detail::name_reply> got) {
-                         then(detail::body_of(std::move(got)).and_then(decode_reply_as<Reply>));
-                       });
+    return [form, by = sender_, what = std::move(what), stop, limit = timeout_](auto then) {
+      detail::ask_name(
+          *by, what, limit, stop,
+          [then = std::move(then)](expected<detail::name_reply> got) {
+            then(detail::body_of(std::move(got)).and_then(decode_reply_as<Reply>));
+          },
+          form);
     };
   }
 

@@ -208,7 +208,8 @@ UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from
   if (is_of_host && what.to == sender.name)
     return tl::unexpected{waits_for_itself(what.to)};
   auto wait = sender.calls->begin_wait(sender, what, is_of_host);
-  if (wait.fills_pool)
+  const auto port = sender.calls->port.lock();
+  if (wait.fills_pool && port && port->serves(what.to))
     return fail(errc::overloaded,
                 what.to
                     + " needs a thread of its kind, but all of them wait for such "
@@ -219,10 +220,11 @@ UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
-                                 understudy::detail::http_caller http, bool is_plain_send) {
+                                 understudy::detail::http_caller http, call_form form) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
-  if (auto* sender = is_plain_send ? nullptr : host_link::of_this_thread()) {
+  const bool is_plain_send = form == call_form::plain_send;
+  if (auto* sender = form == call_form::future ? host_link::of_this_thread() : nullptr) {
     auto wait = wants_answer ? admit_request(by, *sender, *what) : open_calls::wait{};
     if (!wait)
       return then(tl::unexpected{std::move(wait.error())});
@@ -239,11 +241,13 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
 }
 
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
-                              const std::stop_token& stop, result_taker<name_reply> then) {
+                              const std::stop_token& stop, result_taker<name_reply> then,
+                              call_form form) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   what->timeout = timeout;
-  auto* handler = stop.stop_possible() ? nullptr : host_link::of_this_thread();
+  auto* handler
+      = stop.stop_possible() || form != call_form::future ? nullptr : host_link::of_this_thread();
   by.reading.post([asked = std::move(*what),
                    stop = handler ? handler->calls->stop_token(*handler) : stop,
                    own = by.shared_from_this(),
@@ -304,7 +308,7 @@ public:
     const bool wants_answer = what->sender && (what->mid.is_request() || decode);
     send_letter(*by_, std::move(letter), wants_answer, timeout_,
                 responder{what->sender, what->mid, wants_answer ? decode : nullptr}, {}, types, {},
-                !what->mid.is_request());
+                what->mid.is_request() ? call_form::callback : call_form::plain_send);
     return static_cast<enqueue_result>(true);
   }
 

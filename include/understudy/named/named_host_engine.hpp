@@ -83,7 +83,7 @@ struct host_plan {
   log_sink warn = {};
   understudy::detail::node_guests::debug_sink debug = {};
   bool stays_idle = false; ///< the host never joins, but its node still checks the kinds
-  std::shared_ptr<call_port> port
+  std::shared_ptr<cluster_port> port
       = std::make_shared<cluster_port>(source.body->system, source, terms.handle_limit);
   std::shared_ptr<std::atomic<std::uint64_t>> lapses
       = std::make_shared<std::atomic<std::uint64_t>>(0);
@@ -223,6 +223,8 @@ private:
       one.counts->slots = slots;
     source.body->note_slots(std::exchange(slots_, slots), slots);
   }
+
+  void show_slots(const slot_set& owned) override { plan_->port->note_slots(owned); }
 
   [[nodiscard]] std::uint32_t cluster_version() const override {
     return source.body->service_version();

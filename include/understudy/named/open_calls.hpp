@@ -10,7 +10,9 @@
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <cstdint>
+#include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -28,9 +30,14 @@ public:
   struct patience {
     std::stop_token stop = {};
     interval limit = duration_max;
+    /// Takes the result of a request, even if that arrives after the wait. May be empty.
+    std::function<void(const expected<bytes>&)> on_result = {};
   };
 
   virtual ~call_port() = default;
+
+  /// Returns true if the name runs at this host.
+  [[nodiscard]] virtual bool serves(const mail::address&) const { return true; }
 
   virtual call_result request(mail::letter what, mail::asker by,
                               const understudy::detail::kind_outline& types, const patience& how)
@@ -87,21 +94,42 @@ public:
     return {};
   }
 
-  /// Returns a token that stops when the host discards the actor with an open message. Unlike
-  /// `named::stop_token`, it runs its callbacks in the host's thread.
+  /// Returns a token that stops if the host discards the actor while the present message is open.
+  /// Unlike `named::stop_token`, it runs its callbacks in the host's thread.
   [[nodiscard]] std::stop_token stop_token(const host_link& of) {
+    auto source = source_of(of.message);
     if (of.is_discarded) // the host may have seen no open message
-      stop();
-    return stop_.get_token();
+      source.request_stop();
+    return source.get_token();
   }
 
-  void stop() { stop_.request_stop(); }
+  void stop(std::uint64_t message) { source_of(message).request_stop(); }
 
   const std::weak_ptr<call_port> port; ///< expires with the host
 
+  struct request {
+    explicit request(std::uint64_t of_content) : digest{of_content} {}
+
+    const std::uint64_t digest;
+    std::mutex mutex; ///< protects `refusal`
+    call_result refusal;
+  };
+
+  /// The newest requests by their target and count. They outlast only the deferrals that a request
+  /// causes. Only the thread of the handler uses this field and the next.
+  std::map<std::pair<mail::address, std::uint32_t>, std::shared_ptr<request>> requests;
+  mail::message_number deferred; ///< the message of `requests`, between two such attempts
+
 private:
+  [[nodiscard]] std::stop_source source_of(std::uint64_t message) {
+    const std::lock_guard lock{mutex_};
+    if (stop_.first != message || !stop_.second.stop_possible())
+      stop_ = {message, {}};
+    return stop_.second;
+  }
+
   const std::shared_ptr<const void> type_names_; ///< `handler_trace::type` points into them
-  std::stop_source stop_;
+  std::pair<std::uint64_t, std::stop_source> stop_{0, std::nostopstate}; ///< of one message
   mutable std::mutex mutex_;
   std::weak_ptr<blocking_pool::place> place_;
   std::list<std::pair<std::uint64_t, mail::address>> awaited_; ///< with the id of the message

@@ -268,6 +268,9 @@ private:
     if (left && can_wait && segments_.size() > 1) // no snapshot removes the last segment
       return fail(errc::storage_full,
                   in_->path() + ": the log waits for a snapshot, which needs the remaining space");
+    if (const auto small = std::max(layout_.segment_bytes / 16, least);
+        left && can_wait && free >= small)
+      return small; // the next snapshot can then remove the present segment
     const auto for_restart = layout_.segment_bytes / 64;
     return free < whole && free >= least + for_restart ? free - for_restart : whole;
   }

@@ -69,6 +69,15 @@ private:
     left_ = first_name(service_, data_.address());
   }
 
+  /// A host of an older release never confirms a pause, but gets no further message either.
+  void await_hosts() {
+    try {
+      pause_.await_hosts();
+    } catch (const command_end&) {
+      err_ << "nodectl: erasing anyway\n";
+    }
+  }
+
   /// Returns false, and changes nothing, if the service cannot pause.
   [[nodiscard]] bool try_with_pause() {
     const auto warning = "nodectl: the erasure is incomplete, and its actors may still be paused; "
@@ -81,7 +90,7 @@ private:
       is_paused = pause_.try_to_begin("erase-actors runs, or was interrupted");
       if (!is_paused)
         return false;
-      pause_.await_hosts();
+      await_hosts();
       for (int pass = 0; pass == 0 || (left_ && pass < passes_max); ++pass)
         erase_and_look();
       pause_.end();

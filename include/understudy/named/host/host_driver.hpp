@@ -8,6 +8,7 @@
 #include <understudy/named/host/failure_policy.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 
+#include <bitset>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -100,6 +101,8 @@ public:
   virtual void show(const std::vector<std::string>& /*remarks*/) {}
   /// Reports the number of the host's slots.
   virtual void show_share(std::size_t /*slots*/) {}
+  /// Reports which slots the host has.
+  virtual void show_slots(const std::bitset<slot_count>& /*owned*/) {}
   /// Returns the version of the service, at least as of the newest reply. 0: the host has to ask.
   [[nodiscard]] virtual std::uint32_t cluster_version() const { return 0; }
   virtual void record(const timed_work& of, const detail::attempt_record& what) = 0;

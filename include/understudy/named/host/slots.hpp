@@ -180,8 +180,11 @@ private:
   }
 
   void show_share() {
-    in_.driver.show_share(static_cast<std::size_t>(std::ranges::count_if(
-        all_, [](const host_slot& one) { return one.token.value != 0 && !one.is_returned; })));
+    slot_set owned;
+    for (std::size_t i = 0; i < mail::slot_count; ++i)
+      owned[i] = all_[i].token.value != 0 && !all_[i].is_returned;
+    in_.driver.show_share(owned.count());
+    in_.driver.show_slots(owned);
   }
 
   void close(host_slot& one, instant now) {

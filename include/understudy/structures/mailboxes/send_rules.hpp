@@ -30,12 +30,18 @@ struct arriving_message {
          + (record.reason.empty() ? "" : ": " + record.reason);
 }
 
-inline expected<mail::message_number> accept_new(mail_store& in, arriving_message what,
-                                                 const applied_at& at) {
+[[nodiscard]] inline expected<void> check_pauses(const mail_store& in,
+                                                 const arriving_message& what) {
   const auto& name = what.added.what.to;
   if (const auto* pause = what.is_request ? in.messages.pauses().of(name) : nullptr)
     return fail(errc::overloaded, pause_text(name, *pause));
-  return accept_message(in, std::move(what.added), at);
+  return {};
+}
+
+inline expected<mail::message_number> accept_new(mail_store& in, arriving_message what,
+                                                 const applied_at& at) {
+  return check_pauses(in, what).and_then(
+      [&] { return accept_message(in, std::move(what.added), at); });
 }
 
 /// Gives a repetition the outcome of the first message, now or at its end.
@@ -84,7 +90,8 @@ inline expected<void> accept_keyed(mail_store& in, arriving_message what, const 
 }
 
 /// An attempt that has ended may be cut off, and still run. Its request could take effect after a
-/// later attempt has seen a refusal.
+/// later attempt has seen a refusal. The request has the space of handlers, which must be able to
+/// drain full mailboxes.
 inline expected<void> accept_inner(mail_store& in, arriving_message what, const mail::asker& by,
                                    const applied_at& at) {
   if (!in.is_open(by.of))
@@ -101,9 +108,13 @@ inline expected<void> accept_inner(mail_store& in, arriving_message what, const 
     answer_repetition(in, in.inner_keys, which, what, at);
     return {};
   }
-  return accept_new(in, std::move(what), at).map([&](mail::message_number id) {
-    in.inner_keys.add(std::move(which), {id, digest});
-  });
+  const auto& sent = what.added.what;
+  if (auto good = check_pauses(in, what).and_then([&] { return check_letter(in, sent); }); !good)
+    return good;
+  if (sent.size() + idempotency_table::size_of(which) > in.free_bytes(false))
+    return fail(errc::overloaded, "the mailboxes have reached twice their bytes_max");
+  in.inner_keys.add(std::move(which), {in.messages.add(std::move(what.added), at), digest});
+  return {};
 }
 
 /// `keys` and `askers` belong to the first items.
