@@ -370,7 +370,8 @@ TEST_CASE_FIXTURE(on_node, "a client takes a request for another host although t
   const std::array hosts{host(asks, {.attempts = 1, .threads_max = 1}),
                          host(asks, {.attempts = 1, .threads_max = 1})};
   const auto has_half = [](const metric& one) {
-    return one.name == "understudy_named_slots" && std::get<double>(one.samples.at(0).value) == 128;
+    return without_labels(one.name) == "understudy_named_slots"
+           && std::get<double>(one.samples.at(0).value) == 128;
   };
   for (const auto& one : hosts)
     REQUIRE(eventually([&] { return std::ranges::any_of(one.metrics(), has_half); }));
