@@ -423,14 +423,17 @@ private:
     send(any_caller(), mail::get_usage{}, [judge](const auto& got) {
       judge(got.reply && got.reply->waiting + got.reply->delayed == 0, "messages still wait");
     });
+    const auto judge_share = [judge](const auto& got) {
+      const auto slots = got.reply.value_or(mail::take::reply{}).slots;
+      const auto owned
+          = std::ranges::count_if(slots, [](auto slot) { return slot.token.value != 0; });
+      judge(owned == 85 || owned == 86,
+            "one of three hosts has " + std::to_string(owned) + " slots");
+    };
+    interval delay{0}; // a node with a low `calls_max` would refuse some of these queries
     for (const auto* one : running_)
-      send(any_caller(), mail::take{one->token()}, [judge](const auto& got) {
-        const auto slots = got.reply.value_or(mail::take::reply{}).slots;
-        const auto owned
-            = std::ranges::count_if(slots, [](auto slot) { return slot.token.value != 0; });
-        judge(owned == 85 || owned == 86,
-              "one of three hosts has " + std::to_string(owned) + " slots");
-      });
+      run().schedule(delay += 100ms,
+                     [=, this] { send(any_caller(), mail::take{one->token()}, judge_share); });
   }
 
   trouble trouble_;
