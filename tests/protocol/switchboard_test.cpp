@@ -304,7 +304,7 @@ TEST_CASE("options that make no sense are named") {
 
 TEST_CASE("there is a limit to connections") {
   exchange_hall hall{12};
-  hall.open(1, {.connections_max = 3});
+  hall.open(1, {.connections_max = 1, .strangers_max = 2});
   for (const std::uint64_t other : {2u, 3u, 4u, 5u, 6u}) {
     hall.open(other);
     hall.send(other, exchange_hall::address_of(1));
@@ -315,6 +315,37 @@ TEST_CASE("there is a limit to connections") {
   CHECK(seen.accepted == seen.refused + 3);
   CHECK(seen.refused > 0);
   CHECK(hall.at(1).messages.size() == 3);
+}
+
+TEST_CASE("clients that use all connections lock no node out, and the next client pauses") {
+  exchange_hall hall{18};
+  switchboard_options options;
+  SUBCASE("with a key") {
+    const std::vector<std::byte> key(32, std::byte{'k'});
+    options.connection.trust.key = *security::cluster_key::from(security::secret{key});
+  }
+  SUBCASE("without a key") {}
+  options.connections_max = 2;
+  hall.open(1, options);
+  for (const std::uint64_t other : {2U, 3U, 4U, 5U}) {
+    auto own = exchange_hall::hello_of(other);
+    own.role = other == 5 ? peer_role::node : peer_role::client;
+    hall.open(own, options);
+    hall.send(other, exchange_hall::address_of(1), other);
+    hall.run_for(100ms);
+  }
+  hall.run_for(2s);
+  CHECK(hall.received(1, 5) == numbers{5});
+  CHECK(hall.received(1, 4).empty());
+  CHECK(hall.at(4).lost.empty()); // it has never taken a connection for established
+  CHECK(hall.at(4).switchboard.counters().dialed < 20);
+  CHECK(hall.at(1).complaints.at(0).starts_with("refused a connection, because connections_max"));
+
+  hall.kill(2);
+  hall.kill(3);
+  hall.send(4, exchange_hall::address_of(1), 6);
+  hall.run_for(1s);
+  CHECK(hall.received(1, 4).back() == 6);
 }
 
 TEST_CASE("nodes of two clusters do not talk, and each learns of the other's cluster") {

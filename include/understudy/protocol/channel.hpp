@@ -68,6 +68,7 @@ public:
   [[nodiscard]] std::uint64_t ask() { return end_.ask(); }
   [[nodiscard]] std::uint64_t answers() const { return end_.answers(); }
 
+  [[nodiscard]] bool has_met() const { return end_.has_met(); }
   /// Returns the peer's hello, which the peer may not have proved yet.
   [[nodiscard]] const hello& theirs() const { return end_.theirs(); }
   [[nodiscard]] std::uint32_t version() const { return end_.version(); }

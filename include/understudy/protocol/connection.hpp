@@ -182,7 +182,8 @@ public:
   [[nodiscard]] bool listens() const { return !ended_ && !queue_.is_congested(); }
 
   [[nodiscard]] bool is_introduced() const { return introduction_.is_complete(); }
-  /// Returns the hello of the peer. Call this only after the peer has sent it.
+  [[nodiscard]] bool has_met() const { return introduction_.has_met(); }
+  /// Returns the hello of the peer. Call this only if `has_met()`.
   [[nodiscard]] const hello& theirs() const { return introduction_.theirs(); }
   [[nodiscard]] bool is_ended() const { return ended_; }
   /// Returns the protocol version that both peers use; 0: not agreed yet.

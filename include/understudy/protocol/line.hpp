@@ -38,6 +38,11 @@ struct line {
          && older.dialed.has_value() == is_smaller;
 }
 
+/// Returns true if the peer calls itself a client, and is not yet identified.
+[[nodiscard]] inline bool is_new_client(const line& l) {
+  return !l.peer && !l.dialed && l.end.has_met() && l.end.theirs().role == peer_role::client;
+}
+
 /// Returns true if the peer has shown fewer starts than `newer`.
 [[nodiscard]] inline bool has_fewer_starts(const line& l, const start_list& newer) {
   return l.starts && l.starts->starts.count() < newer.count();

@@ -66,7 +66,13 @@ public:
     touch(id);
   }
 
-  [[nodiscard]] bool is_full() const { return lines_.size() >= options_.connections_max; }
+  [[nodiscard]] bool is_full_for_clients() const {
+    return lines_.size() - strangers_.size() >= options_.connections_max;
+  }
+  [[nodiscard]] bool is_full() const {
+    const auto most = options_.connections_max;
+    return lines_.size() >= most && lines_.size() - most >= options_.strangers_max;
+  }
 
   /// Returns a connection; null if it is closed.
   [[nodiscard]] line* find(line_id id) {

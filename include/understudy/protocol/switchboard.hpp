@@ -96,7 +96,7 @@ public:
   /// A peer has opened the connection `id`.
   void accepted(line_id id, instant now, switchboard_outbox& out) {
     if (lines_.is_full())
-      return refuse(id, "connections_max is reached", out);
+      return refuse(id, limit_is_reached, out);
     ++lines_.counters.accepted;
     lines_.add(id, std::nullopt, own_, register_.own(), now, out);
   }
@@ -104,9 +104,7 @@ public:
   /// Closes the connection `id`, which a peer has just opened.
   void refuse(line_id id, const std::string& why, switchboard_outbox& out) {
     ++lines_.counters.accepted;
-    ++lines_.counters.refused;
-    lines_.complain(out, "refused a connection, because " + why);
-    out.close.push_back(id);
+    turn_away(id, why, out);
   }
 
   /// The driver has opened the connection `id` to `where`.
@@ -201,6 +199,16 @@ public:
   [[nodiscard]] peer_register& records() { return register_; }
 
 private:
+  static constexpr const char* limit_is_reached = "connections_max is reached";
+
+  /// Writes nothing more. So a client completes no introduction, and pauses before its next try.
+  void turn_away(line_id id, const std::string& why, switchboard_outbox& out) {
+    ++lines_.counters.refused;
+    lines_.complain(out, "refused a connection, because " + why);
+    lines_.remove(id);
+    out.close.push_back(id);
+  }
+
   [[nodiscard]] std::optional<line_id> line_to(const endpoint& where) const {
     const auto found = peers_.find(plan_.who_is(where));
     return found == peers_.end() ? std::nullopt : std::optional{found->second};
@@ -222,6 +230,8 @@ private:
       return;
     channel_outbox came;
     step(l->end, came);
+    if (is_new_client(*l) && lines_.is_full_for_clients())
+      return turn_away(id, limit_is_reached, out);
     lines_.touch(id);
     if (came.said.starts && l->end.theirs().id == own_.id && came.said.starts == register_.own())
       return end(id, *l, {errc::duplicate_id, "the peer is this process"}, now, out);

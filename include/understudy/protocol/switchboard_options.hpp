@@ -15,7 +15,9 @@ namespace understudy::protocol {
 struct switchboard_options {
   connection_options connection = {};
   dialing_options dialing = {};
-  std::size_t connections_max = 4'096; ///< maximum number of connections; > 0
+  /// Maximum number of connections; > 0. Nodes may open `strangers_max` more, so that clients
+  /// cannot lock them out.
+  std::size_t connections_max = 4'096;
   /// Maximum number of unidentified connections; > 0. The oldest is closed first (T4).
   std::size_t strangers_max = 128;
   /// If a node was connected and its host now refuses connections, the node's process has ended.

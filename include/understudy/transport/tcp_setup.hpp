@@ -22,9 +22,8 @@
 
 namespace understudy::detail {
 
-/// Limits connections to half of the files that the process can open. The other half stays free,
-/// because a node stops if it cannot open its log. Unidentified connections can use half of the
-/// connections, so that members can always connect.
+/// Limits connections to half of the files that the process can open, and the extra connections of
+/// nodes to a quarter. The rest stays free for the log.
 inline void leave_room_for_files(protocol::switchboard_options& limits, std::size_t files) {
   limits.connections_max = std::min(limits.connections_max, std::max<std::size_t>(files / 2, 1));
   limits.strangers_max
