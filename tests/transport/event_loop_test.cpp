@@ -260,7 +260,7 @@ struct bare_loop {
   std::function<void()> busy;
   networked_config config;
   caf::actor_system system{config};
-  understudy::detail::event_loop& loop = understudy::detail::event_loop::of(system);
+  understudy::detail::event_loop& loop = *understudy::detail::event_loop::of(system);
 };
 
 } // namespace

@@ -27,7 +27,7 @@ TEST_CASE("a connection frees its socket if its broker ends in the round that ad
   {
     networked_config config;
     caf::actor_system system{config};
-    auto& loop = understudy::detail::event_loop::of(system);
+    auto& loop = *understudy::detail::event_loop::of(system);
     static_cast<void>(understudy::detail::loop_broker::start(loop, add_and_end));
   }
   CHECK(::send(peer.get(), "x", 1, MSG_NOSIGNAL) == -1); // an open socket would take it

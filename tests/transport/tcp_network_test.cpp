@@ -13,6 +13,7 @@
 
 #include "support/certificates.hpp"
 #include "support/free_port.hpp"
+#include "support/no_descriptors.hpp"
 #include "support/nodes.hpp"
 #include "support/scratch.hpp"
 #include <poll.h>
@@ -543,6 +544,20 @@ TEST_CASE("SEC5: half of the files that a process may open are left to it") {
   detail::leave_room_for_files(limits, 1);
   CHECK(limits.connections_max == 1);
   CHECK(complaints(limits).empty());
+}
+
+TEST_CASE_FIXTURE(fixture, "without a free descriptor the first node is refused, and starts later"
+                               * doctest::skip(test_support::no_descriptors::misleads_sanitizer)) {
+  auto first = options("a");
+  first.found = true;
+  {
+    const test_support::no_descriptors shortage;
+    const auto refused = spawn_node<inventory>(system, first);
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error().code == errc::overloaded);
+    CHECK(refused.error().detail == "network: the process has too few free file descriptors");
+  }
+  wait(start(first), [](const node_status& s) { return s.ready; });
 }
 
 TEST_CASE("without CAF's network layer there is an error that says how to get it") {

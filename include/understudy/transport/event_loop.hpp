@@ -8,6 +8,7 @@
 /// would delay heartbeats, and a handler that waits for a call would wait forever.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/core/tools/file_budget.hpp>
 #include <understudy/core/tools/polling_rule.hpp>
 #include <understudy/core/tools/system_calls.hpp>
 #include <understudy/transport/loop_jobs.hpp>
@@ -40,8 +41,9 @@ namespace understudy::detail {
 class event_loop final : public caf::io::network::default_multiplexer {
 public:
   /// Returns the loop of `system`, which needs CAF's network layer. The first call starts the loop.
-  /// It ends with the network layer, after the last actor. Thread-safe.
-  [[nodiscard]] static event_loop& of(caf::actor_system& system) {
+  /// It ends with the network layer, after the last actor. Returns null if the process lacks the
+  /// descriptors for that start, at which CAF would end the process. Thread-safe.
+  [[nodiscard]] static event_loop* of(caf::actor_system& system) {
     static std::mutex mutex;
     static std::map<const caf::actor_system*, std::weak_ptr<event_loop>> all;
     const std::lock_guard lock{mutex};
@@ -49,10 +51,12 @@ public:
     auto loop = all[&system].lock();
     if (!loop) {
       fill_standard_streams();
+      if (lacks_files(files_needed))
+        return nullptr;
       all[&system] = loop = std::make_shared<event_loop>(system);
       system.middleman().actor_handle()->attach_functor([loop] {}); // owns the loop
     }
-    return *loop;
+    return loop.get();
   }
 
 #if UNDERSTUDY_CAF_1
@@ -107,6 +111,7 @@ public:
 
 private:
   static constexpr const char* thread_name = "understudy.loop";
+  static constexpr std::size_t files_needed = 5; ///< for epoll, CAF's pipe, the jobs and the timers
   /// Time after which the loop looks at its sockets, although more jobs wait.
   static constexpr interval turn_max = std::chrono::microseconds{100};
 

@@ -80,7 +80,10 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   auto limits = limits_of(o, wish.service);
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
-  auto& loop = event_loop::of(system);
+  auto* const started = event_loop::of(system);
+  if (!started)
+    return fail(errc::overloaded, "network: the process has too few free file descriptors");
+  auto& loop = *started;
   caf::intrusive_ptr<pausing_doorman> doorman;
   if (!wish.is_client) {
     auto made = listen_at(loop, places->listen);
