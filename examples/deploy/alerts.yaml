@@ -105,7 +105,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full. Free some space."
+          summary: "The disk of {{ $labels.instance }} is full, or its process lacks file descriptors. Its log says which."
 
       - alert: UnderstudyFilesLost
         expr: understudy_files_lost == 1

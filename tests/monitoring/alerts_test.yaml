@@ -315,7 +315,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: understudy, instance: a}
             exp_annotations:
-              summary: The disk of a is full. Free some space.
+              summary: The disk of a is full, or its process lacks file descriptors. Its log says which.
       - {alertname: UnderstudyDiskFull, eval_time: 3m, exp_alerts: []}
 
   - name: sessions fire before their limit, and a node that has not entered does not count
