@@ -5,6 +5,7 @@
 /// Runs the `singleton_runner` of one node in the keeper's thread.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/api/mistakes.hpp>
 #include <understudy/api/side_thread.hpp>
 #include <understudy/coordination/lease_clock.hpp>
 #include <understudy/coordination/lease_handler_engine.hpp>
@@ -117,7 +118,7 @@ private:
     if (!actor_)
       return report_end("its function returned no actor");
     actor_->attach_functor([self = shared_from_this()](const caf::error& why) {
-      self->report_end(why ? to_string(why) : "it has quit");
+      self->report_end(why ? understudy::detail::error_text(why) : "it has quit");
     });
   }
 
