@@ -137,7 +137,7 @@ public:
   void on_exit() override {
     host_.reset();
     show({});
-    show_share(0);
+    show_slots({});
     plan_ = nullptr;
     stay_ = nullptr;
     driving_actor::on_exit();
@@ -216,15 +216,15 @@ private:
       source.body->note_host(this, remarks, resets_.until > 0);
   }
 
-  void show_share(std::size_t slots) override {
+  void show_slots(const slot_set& owned) override {
+    plan_->port->note_slots(owned);
+    const auto slots = owned.count();
     if (slots == slots_)
       return;
     for (const auto& [name, one] : plan_->kinds)
       one.counts->slots = slots;
     source.body->note_slots(std::exchange(slots_, slots), slots);
   }
-
-  void show_slots(const slot_set& owned) override { plan_->port->note_slots(owned); }
 
   [[nodiscard]] std::uint32_t cluster_version() const override {
     return source.body->service_version();

@@ -232,6 +232,22 @@ options_to_enter(node_options o, const enter_again& what, member_id id) {
   return o;
 }
 
+/// Logs and announces an event between two incarnations. `before` is the status of the earlier one.
+inline node_event report_between(const node_options& o, const node_status& before,
+                                 node_event::kind what, failure why) {
+  node_event event{.what = what,
+                   .who = before.id,
+                   .code = why.code,
+                   .detail = std::move(why.detail),
+                   .who_name = before.name,
+                   .node_name = before.name};
+  if (o.log)
+    o.log(log_prefix(before.name) + event.detail);
+  if (o.on_event)
+    o.on_event(event);
+  return event;
+}
+
 /// Returns true once the next incarnation can open its files, or false if the node ends first. A
 /// start that fails is final. `before` is the last status of the previous incarnation.
 [[nodiscard]] inline bool await_files(const node_options& o, const node_status& before,
@@ -239,18 +255,10 @@ options_to_enter(node_options o, const enter_again& what, member_id id) {
   constexpr std::size_t files_needed = 16; // for the store and the port
   if (!lacks_files(files_needed))
     return true;
-  const node_event event{
-      .what = node_event::kind::enter_failed,
-      .who = before.id,
-      .code = errc::overloaded,
-      .detail
-      = "the node waits to enter again, because the process has too few free file descriptors",
-      .who_name = before.name,
-      .node_name = before.name};
-  if (o.log)
-    o.log(log_prefix(before.name) + event.detail);
-  if (o.on_event)
-    o.on_event(event);
+  report_between(
+      o, before, node_event::kind::enter_failed,
+      {errc::overloaded,
+       "the node waits to enter again, because the process has too few free file descriptors"});
   while (!lives.is_ending() && lacks_files(files_needed))
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
   return !lives.is_ending();
@@ -277,18 +285,10 @@ starter_for(caf::actor_system& system, node_options options, const hosted_machin
     if (next)
       return *next;
     lives.board()->update([&](status_notes& notes) { notes.trouble = next.error(); });
-    const node_event event{.what = node_event::kind::node_stopped,
-                           .who = before.id,
-                           .code = next.error().code,
-                           .detail = (what.restore ? "the node cannot restore the backup: "
-                                                   : "the node cannot enter again: ")
-                                     + next.error().detail,
-                           .who_name = before.name,
-                           .node_name = before.name};
-    if (options.log)
-      options.log(log_prefix(before.name) + event.detail);
-    if (options.on_event)
-      options.on_event(event);
+    const std::string task = what.restore ? "restore the backup" : "enter again";
+    const auto event = report_between(
+        options, before, node_event::kind::node_stopped,
+        {next.error().code, "the node cannot " + task + ": " + next.error().detail});
     for (const auto& who : lives.take_subscribers())
       post_from_outside(forget_type(who), event);
     return nullptr;

@@ -161,7 +161,7 @@ public:
   }
   void warn(const std::string& line) override { warnings.push_back(line); }
   [[nodiscard]] std::uint32_t cluster_version() const override { return is_on_client ? 0 : used; }
-  void show_share(std::size_t slots) override { share = slots; }
+  void show_slots(const structures::detail::slot_set& owned) override { share = owned.count(); }
   void probe_threads() override { is_probed = true; }
   [[nodiscard]] structures::detail::lease_state lease() const override { return own_lease; }
   void record(const mail::timed_work&, const structures::detail::attempt_record& what) override {

@@ -99,8 +99,6 @@ public:
   [[nodiscard]] virtual std::string type_of(const timed_work& /*message*/) const { return {}; }
   /// Replaces the host's remarks in the status of its node.
   virtual void show(const std::vector<std::string>& /*remarks*/) {}
-  /// Reports the number of the host's slots.
-  virtual void show_share(std::size_t /*slots*/) {}
   /// Reports which slots the host has.
   virtual void show_slots(const std::bitset<slot_count>& /*owned*/) {}
   /// Returns the version of the service, at least as of the newest reply. 0: the host has to ask.

@@ -82,7 +82,7 @@ public:
       if (leaves_ || own.closes || own.token.value == 0)
         close(own, now);
     }
-    show_share();
+    show_slots();
     return gained;
   }
 
@@ -132,7 +132,7 @@ public:
           UNDERSTUDY_ASSERT(one.closes && one.names == 0, "a closed slot takes no name");
           one.is_returned = true;
         }
-      show_share();
+      show_slots();
     });
   }
 
@@ -179,11 +179,10 @@ private:
     }
   }
 
-  void show_share() {
+  void show_slots() {
     slot_set owned;
     for (std::size_t i = 0; i < mail::slot_count; ++i)
       owned[i] = all_[i].token.value != 0 && !all_[i].is_returned;
-    in_.driver.show_share(owned.count());
     in_.driver.show_slots(owned);
   }
 
