@@ -45,12 +45,13 @@ namespace understudy::structures::detail {
                        "message_bytes_max", in.limits.message_bytes_max);
 }
 
-/// A state may shrink above a lowered limit. `before` is null for a new name.
-[[nodiscard]] inline expected<void> check_state(const mail_store& in, const mail::payload* before,
+/// A state may shrink above a lowered limit.
+[[nodiscard]] inline expected<void> check_state(const mail_store& in, const mail::address& name,
                                                 const mail::payload& next) {
-  const bool grows = !before || next.data.size() > before->data.size();
-  return check_payload(in, "the state", next, "state_bytes_max",
-                       grows ? in.limits.state_bytes_max : UINT64_MAX);
+  const auto most = in.limits.state_bytes_max;
+  const auto* before = next.data.size() > most ? in.states.find_value(name) : nullptr;
+  const bool shrinks = before && next.data.size() <= before->data.size();
+  return check_payload(in, "the state", next, "state_bytes_max", shrinks ? UINT64_MAX : most);
 }
 
 /// Returns the period that follows the change at `position`, or 0 if that sets no periodic timer.
@@ -116,7 +117,7 @@ struct timer_order {
       = check_payload(in, "the reply", {r.reply}, "message_bytes_max", in.limits.message_bytes_max);
       !good || !r.state)
     return good;
-  return check_state(in, in.states.find_value(r.of.name), *r.state);
+  return check_state(in, r.of.name, *r.state);
 }
 
 /// Takes a message from outside. Full mailboxes accept those of handlers, or two actors could
@@ -127,7 +128,7 @@ inline expected<mail::message_number> accept_message(mail_store& in, mail::store
   const auto& what = added.what;
   if (auto good = check_letter(in, what); !good)
     return tl::unexpected{std::move(good.error())};
-  if (in.messages.mailbox_of(what.to).size >= in.limits.mailbox_max)
+  if (in.messages.is_full(what.to, in.limits.mailbox_max))
     return fail(errc::overloaded,
                 of_mailbox + what.to + is_full + std::to_string(in.limits.mailbox_max));
   if (auto bad

@@ -93,6 +93,11 @@ public:
     return found ? *found : mailbox{};
   }
 
+  /// Returns true if the mailbox has `most` messages or more. That rarely needs a search.
+  [[nodiscard]] bool is_full(const address& name, std::uint64_t most) const {
+    return later_.size() + 1 >= most && mailbox_of(name).size >= most;
+  }
+
   /// Calls `more(message)` for the messages of a mailbox in their order, until it returns false.
   template <class More> void visit_mailbox(const address& name, More more) const {
     if (const auto* first = first_.find_value(mailbox_of(name).turn); !first || !more(*first))
@@ -191,13 +196,14 @@ public:
     auto message = take_first(turn);
     const auto& name = message.what.to;
     discount(message);
-    if (auto& box = boxes_.at(name); --box.size > 0) {
+    const auto found = boxes_.find(name);
+    if (auto& box = found->second; --box.size > 0) {
       const auto next = std::as_const(later_).lower_bound({name, 0});
       discount_later(box, next->first.second, next->second);
       box.turn = put_first(next->second, at);
       later_.erase(next);
     } else {
-      boxes_.erase(name);
+      boxes_.erase(found);
     }
     return message;
   }

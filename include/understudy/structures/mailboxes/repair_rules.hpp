@@ -83,7 +83,7 @@ inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_st
   const auto name = with_kind(c.kind, c.name);
   refuse_if(check_range("the size of kind and name", name.size(), 1, mail::address_bytes_max));
   const auto* before = in.states.find_value(name);
-  if (const auto good = check_state(in, before, c.state); !good)
+  if (const auto good = check_state(in, name, c.state); !good)
     refuse(good.error().detail);
   const auto old_size = mail_store::size_of(name, before);
   if (mail_store::size_of(name, &c.state) > old_size + in.free_bytes(false))
