@@ -92,7 +92,6 @@ struct field_resets {
   std::uint32_t until = 0; ///< the version of the service; 0: it declares none
   /// The fields up to this version stay in commands and replies, which had their own counts.
   std::uint32_t outside = 0;
-  std::function<void(wire::detail::type_lister*, std::uint32_t version)> report = {};
 
   [[nodiscard]] static field_resets of(const mail::host_terms& terms, std::uint32_t cluster) {
     if (!terms.has_one_version)
@@ -105,17 +104,27 @@ class open_calls;
 
 /// Only the open message and the fields from `is_discarded` on change.
 struct host_link : understudy::detail::handler_trace {
+  host_link(const mail::activation_start& of, singleton_lease own)
+      : handler_trace{of.name}, number{of.number}, token{of.token}, lease{std::move(own)},
+        is_doubted{of.is_doubted} {}
+  virtual ~host_link() = default;
+
+  // These functions reach the host from any thread.
+  virtual void report(mail::timed_result what) = 0;
+  virtual void report_step(handler_step what) = 0;
+  virtual void report_reset(wire::detail::type_lister* of, std::uint32_t version) = 0;
+  virtual void report_end(std::string reason) = 0;
+  virtual void warn(std::string text) = 0;
+
+  generation number;
   fencing_token token;
   singleton_lease lease;
-  std::pair<const node_body*, understudy::detail::member_route> source;
-  std::function<void(mail::timed_result)> report = {};
-  std::function<void(handler_step)> report_step = {};
-  std::function<void(const std::string&)> warn = {};
+  std::pair<const node_body*, understudy::detail::member_route> source = {};
   bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
   field_resets resets = {};
   std::shared_ptr<open_calls> calls = nullptr;
   std::atomic<bool> is_discarded = false;
-  std::atomic<bool> is_doubted = false;  ///< a silent host may still run this name
+  std::atomic<bool> is_doubted;          ///< a silent host may still run this name
   std::atomic<bool> has_doubted = false; ///< `is_sole` has shown that to the open message
   handler_clock clock = {};
   thread_grant grant = {};

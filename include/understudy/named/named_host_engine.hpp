@@ -146,6 +146,45 @@ public:
   [[nodiscard]] const char* name() const override { return "understudy.host"; }
 
 private:
+  class actor_link final : public host_link {
+  public:
+    actor_link(host_actor& to, const mail::activation_start& of)
+        : host_link{of, to.lease_}, to_{to}, address_{forget_type(to.ctrl())} {
+      source = to.source.id();
+      resets = to.resets_;
+    }
+
+    void report(mail::timed_result what) override {
+      tell([&to = to_, actor = number, what = std::move(what)]() mutable {
+        to.host_->on_handled(actor, std::move(what), to.clock().now());
+      });
+    }
+    void report_step(handler_step what) override {
+      tell([&to = to_, of = name, actor = number, what] {
+        to.host_->on_step(of, actor, what, to.clock().now());
+      });
+    }
+    void report_reset(wire::detail::type_lister* of, std::uint32_t version) override {
+      tell([&to = to_, of, version] { to.host_->on_reset(of, version); });
+    }
+    void report_end(std::string reason) override {
+      tell([&to = to_, of = name, actor = number, reason = std::move(reason)] {
+        to.host_->on_ended(of, actor, reason, to.clock().now());
+      });
+    }
+    void warn(std::string text) override {
+      tell([&to = to_, text = std::move(text)] { to.warn(text); });
+    }
+
+  private:
+    void tell(std::function<void()> task) const {
+      post_from_outside(address_, actor_task{std::move(task)});
+    }
+
+    host_actor& to_; ///< only its own tasks use it
+    any_actor address_;
+  };
+
   instant step(instant now) override {
     const auto wake = host_->has_ended() ? instant::max() : host_->step_and_skip_pause(now);
     if (host_->has_ended())
@@ -158,49 +197,25 @@ private:
     plan_step();
   }
 
-  /// Returns a function that runs a task in this actor, for any thread.
-  [[nodiscard]] auto teller() {
-    return [to = forget_type(ctrl())](std::function<void()> task) {
-      post_from_outside(to, actor_task{std::move(task)});
-    };
-  }
-
   [[nodiscard]] const served_kind& kind_of(const mail::address& name) const {
     return plan_->kinds.find(mail::kind_in(name))->second;
   }
 
   std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
-    const auto tell = teller();
-    const std::shared_ptr<host_link> link{
-        new host_link{{what.name}, what.token, lease_, source.id()}};
-    link->report = [this, tell, number = what.number](mail::timed_result ended) {
-      tell([this, number, ended = std::move(ended)]() mutable {
-        host_->on_handled(number, std::move(ended), clock().now());
-      });
-    };
-    link->report_step = [this, tell, to = what.name, number = what.number](handler_step made) {
-      tell([=, this] { host_->on_step(to, number, made, clock().now()); });
-    };
-    link->warn = [this, tell](const std::string& text) { tell([=, this] { warn(text); }); };
-    link->is_doubted = what.is_doubted;
-    link->resets = resets_;
-    link->resets.report = [this, tell](wire::detail::type_lister* type, std::uint32_t version) {
-      tell([=, this] { host_->on_reset(type, version); });
-    };
+    const std::shared_ptr<host_link> link = std::make_shared<actor_link>(*this, what);
     const auto& kind = kind_of(what.name);
     link->calls = std::make_shared<open_calls>(plan_->port, kind.type_names);
     const auto actor
         = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor(
-        [this, tell, to = what.name, number = what.number, stay = stay_](const caf::error& why) {
-          tell([=, this] { host_->on_ended(to, number, reason_of(why), clock().now()); });
-        });
+        [link, stay = stay_](const caf::error& why) { link->report_end(reason_of(why)); });
     return std::make_unique<actor_activation>(actor, kind);
   }
 
   void probe_threads() override {
-    understudy::detail::spawn_body(
-        system(), [this, tell = teller()] { tell([this] { host_->on_probe(clock().now()); }); });
+    understudy::detail::spawn_body(system(), [this, own = forget_type(ctrl())] {
+      post_from_outside(own, actor_task{[this] { host_->on_probe(clock().now()); }});
+    });
   }
 
   [[nodiscard]] lease_state lease() const override { return {lease_.time_left(), *plan_->lapses}; }

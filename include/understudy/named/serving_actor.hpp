@@ -216,7 +216,7 @@ protected:
   /// Returns true if `done`. Otherwise two keys would merge, and the message is set aside.
   bool note_reset(const expected<void>& done, wire::detail::type_lister* type, std::uint32_t used) {
     if (done)
-      link->resets.report(type, used);
+      link->report_reset(type, used);
     else
       current.mistake = done.error().detail;
     return done.has_value();

@@ -70,31 +70,47 @@ private:
     };
   }
 
+  class actor_link final : public host_link, public std::enable_shared_from_this<actor_link> {
+  public:
+    actor_link(bench_host& to, const mail::activation_start& of)
+        : host_link{of, to.lease_}, to_{to}, tell_{to.teller()} {
+      token.value += to.context_.failovers;
+      refuses_narrowing = true;
+      resets = to.resets_;
+    }
+
+    void report(mail::timed_result what) override {
+      tell_([&to = to_, by = shared_from_this(), what] { to.on_result(*by, what); });
+    }
+    void report_step(handler_step what) override {
+      tell_([&to = to_, of = name, actor = number, what] {
+        to.host_.on_step(of, actor, what, to.now_);
+      });
+    }
+    void report_reset(wire::detail::type_lister* of, std::uint32_t version) override {
+      tell_([&to = to_, of, version] { to.host_.on_reset(of, version); });
+    }
+    void report_end(std::string reason) override {
+      tell_([&to = to_, of = name, actor = number, reason] {
+        to.host_.on_ended(of, actor, reason, to.now_);
+      });
+    }
+    void warn(std::string text) override {
+      tell_([&to = to_, text] { to.warn(text); });
+    }
+
+  private:
+    bench_host& to_; ///< only its own reports use it
+    std::function<void(std::function<void()>)> tell_;
+  };
+
   std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
-    const auto tell = teller();
-    const std::shared_ptr<host_link> link{
-        new host_link{{what.name}, {what.token.value + context_.failovers}, lease_, {}}};
-    link->refuses_narrowing = true;
-    link->warn = [this, tell](const std::string& text) { tell([=, this] { warn(text); }); };
-    link->report = [this, tell, own = std::weak_ptr{link},
-                    number = what.number](const mail::timed_result& ended) {
-      tell([this, by = own.lock(), number, ended] { on_result(*by, number, ended); });
-    };
-    link->report_step = [this, tell, to = what.name, number = what.number](handler_step made) {
-      tell([=, this] { host_.on_step(to, number, made, now_); });
-    };
-    link->resets = resets_;
-    link->resets.report = [this, tell](wire::detail::type_lister* type, std::uint32_t version) {
-      tell([=, this] { host_.on_reset(type, version); });
-    };
+    const std::shared_ptr<host_link> link = std::make_shared<actor_link>(*this, what);
     const auto& kind = kinds_.find(mail::kind_in(what.name))->second;
     link->calls = std::make_shared<open_calls>(context_.port, kind.type_names);
     const auto actor
         = context_.system.spawn<serving_actor>(link, kind.given.start, what.state, what.version);
-    actor->attach_functor(
-        [this, tell, to = what.name, number = what.number](const caf::error& why) {
-          tell([=, this] { host_.on_ended(to, number, reason_of(why), now_); });
-        });
+    actor->attach_functor([link](const caf::error& why) { link->report_end(reason_of(why)); });
     return std::make_unique<actor_activation>(
         actor, kind, std::bind_front(&bench_tasks::add, &context_.tasks, std::weak_ptr{link}));
   }
@@ -104,17 +120,17 @@ private:
         context_.system, [this, tell = teller()] { tell([this] { host_.on_probe(now_); }); });
   }
 
-  void on_result(host_link& by, generation actor, const mail::timed_result& what) {
+  void on_result(host_link& by, const mail::timed_result& what) {
     const bool fails_over = context_.options.runs_twice && repeated_.erase(what.of.turn) == 0;
     if (fails_over) {
       repeated_.insert(what.of.turn);
       ++context_.failovers;
       by.clock.reset(); // the host repeats a message that has not begun, and counts no attempt
     } else {
-      host_.on_handled(actor, what, now_);
+      host_.on_handled(by.number, what, now_);
     }
     if (fails_over || context_.options.restarts)
-      host_.on_ended(by.name, actor, "the bench restarts it", now_);
+      host_.on_ended(by.name, by.number, "the bench restarts it", now_);
   }
 
   [[nodiscard]] std::string type_of(const mail::timed_work& message) const override {
