@@ -196,14 +196,13 @@ public:
     auto message = take_first(turn);
     const auto& name = message.what.to;
     discount(message);
-    const auto found = boxes_.find(name);
-    if (auto& box = found->second; --box.size > 0) {
+    if (auto& box = boxes_.at(name); --box.size > 0) {
       const auto next = std::as_const(later_).lower_bound({name, 0});
       discount_later(box, next->first.second, next->second);
       box.turn = put_first(next->second, at);
       later_.erase(next);
     } else {
-      boxes_.erase(found);
+      boxes_.erase(name);
     }
     return message;
   }
