@@ -348,6 +348,21 @@ TEST_CASE("clients that use all connections lock no node out, and the next clien
   CHECK(hall.received(1, 4).back() == 6);
 }
 
+TEST_CASE("the last files of a process are for nodes, and not for clients") {
+  exchange_hall hall{19};
+  hall.open(1).lacks_files = true;
+  auto client = exchange_hall::hello_of(2);
+  client.role = peer_role::client;
+  hall.open(client);
+  hall.open(3);
+  hall.send(2, exchange_hall::address_of(1));
+  hall.send(3, exchange_hall::address_of(1));
+  hall.run_for(1s);
+  CHECK(hall.received(1, 2).empty());
+  CHECK(hall.received(1, 3) == numbers{1});
+  CHECK(hall.at(1).complaints.at(0).find("limit of open files") != std::string::npos);
+}
+
 TEST_CASE("nodes of two clusters do not talk, and each learns of the other's cluster") {
   exchange_hall hall{13};
   hall.open(member_of(1, 5), running("stock"));

@@ -22,6 +22,7 @@ struct line {
   member_id peer = {};
   bool listens = true;
   bool is_probe = false;                   ///< see `dial_plan::probe`
+  bool is_for_node = false;                ///< too few files are left for a client
   std::optional<start_report> starts = {}; ///< of the peer, if both peers compare them
   peer_register::reader told = {};         ///< tracks the records that were sent to the peer
 };

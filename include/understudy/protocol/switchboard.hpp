@@ -54,6 +54,8 @@ namespace understudy::protocol {
 /// All connections of a node. Not thread-safe. Call `settle` after one or more other calls.
 class switchboard {
 public:
+  static constexpr const char* files_are_short = "the process is near its limit of open files";
+
   /// `starts` are those of this node, and `saved` is an earlier `peer_register::save`.
   switchboard(hello own, switchboard_options options, random_source random,
               start_report starts = {}, const bytes& saved = {})
@@ -93,12 +95,13 @@ public:
       plan_.want(to, std::move(what), now);
   }
 
-  /// A peer has opened the connection `id`.
-  void accepted(line_id id, instant now, switchboard_outbox& out) {
+  /// A peer has opened the connection `id`. See `line` for `is_for_node`.
+  void accepted(line_id id, instant now, switchboard_outbox& out, bool is_for_node = false) {
     if (lines_.is_full())
       return refuse(id, limit_is_reached, out);
     ++lines_.counters.accepted;
     lines_.add(id, std::nullopt, own_, register_.own(), now, out);
+    lines_.at(id).is_for_node = is_for_node;
   }
 
   /// Closes the connection `id`, which a peer has just opened.
@@ -230,8 +233,8 @@ private:
       return;
     channel_outbox came;
     step(l->end, came);
-    if (is_new_client(*l) && lines_.is_full_for_clients())
-      return turn_away(id, limit_is_reached, out);
+    if (is_new_client(*l) && (l->is_for_node || lines_.is_full_for_clients()))
+      return turn_away(id, l->is_for_node ? files_are_short : limit_is_reached, out);
     lines_.touch(id);
     if (came.said.starts && l->end.theirs().id == own_.id && came.said.starts == register_.own())
       return end(id, *l, {errc::duplicate_id, "the peer is this process"}, now, out);

@@ -225,10 +225,11 @@ private:
     learn_cluster();
     const auto id = sockets_.add(at, parts_.stall_max);
     use([&](auto& switchboard, outbox& out) {
-      if (std::cmp_less(at.id(), detail::file_budget{}.end_for_peers()))
-        switchboard.accepted(id, now(), out);
+      const detail::file_budget budget;
+      if (std::cmp_less(at.id(), budget.end_for_nodes()))
+        switchboard.accepted(id, now(), out, !std::cmp_less(at.id(), budget.end_for_clients()));
       else
-        switchboard.refuse(id, "the process is near its limit of open files", out);
+        switchboard.refuse(id, protocol::switchboard::files_are_short, out);
     });
   }
 

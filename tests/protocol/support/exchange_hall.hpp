@@ -29,6 +29,7 @@ public:
     protocol::switchboard switchboard;
     bool listens = true;
     bool lives = true;
+    bool lacks_files = false; ///< for clients
     std::optional<understudy::instant> wake_at = {};
     std::vector<protocol::switchboard_outbox::arrival> messages = {};
     std::vector<understudy::peer_lost> lost = {};
@@ -146,7 +147,8 @@ private:
 
   void accept(wire& w) {
     protocol::switchboard_outbox out;
-    at(w.ends[1].owner).switchboard.accepted(w.ends[1].line, now_, out);
+    auto& to = at(w.ends[1].owner);
+    to.switchboard.accepted(w.ends[1].line, now_, out, to.lacks_files);
     absorb(w.ends[1].owner, out);
     settle(w.ends[1].owner);
   }

@@ -42,11 +42,14 @@ struct file_budget {
   /// Returns the number of descriptors for the storage, outgoing connections, probes and operators.
   [[nodiscard]] std::size_t reserve() const { return std::min(files / 4, files / 8 + 16); }
 
-  /// Returns the descriptor from which on a node refuses the connections of nodes and clients.
-  [[nodiscard]] std::size_t end_for_peers() const { return files - reserve(); }
+  /// Returns the descriptor from which on a node refuses the connections of clients.
+  [[nodiscard]] std::size_t end_for_clients() const { return files - reserve(); }
+
+  /// Returns the descriptor from which on it also refuses those of other nodes.
+  [[nodiscard]] std::size_t end_for_nodes() const { return end_for_clients() + reserve() / 8; }
 
   /// Returns the descriptor from which on an HTTP connection only serves probes.
-  [[nodiscard]] std::size_t end_for_callers() const { return end_for_peers() - reserve(); }
+  [[nodiscard]] std::size_t end_for_callers() const { return end_for_clients() - reserve(); }
 };
 
 } // namespace understudy::detail
