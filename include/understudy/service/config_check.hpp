@@ -10,13 +10,13 @@
 #include <understudy/service/admin_port.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
+#include <understudy/transport/dialer.hpp>
 #include <understudy/transport/tcp_options.hpp>
 
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <span>
 #include <string>
 #include <utility>
@@ -47,13 +47,20 @@ namespace understudy::detail {
   web::complaint_list reported; // by the check of each option
   const auto a = web::address_of({}, first, reported);
   const auto b = web::address_of({}, second, reported);
-  const auto covers = [](const std::string& all, const std::string& one) {
-    const bool is_version_4 = one.find_first_not_of("0123456789.") == one.npos;
-    return all == one || (all == "0.0.0.0" && is_version_4)
-           || (all == "::" && one.find(':') != one.npos);
+  if (!a || !b || a->port == 0 || a->port != b->port)
+    return false;
+  const auto only_address = [](const std::string& host) {
+    const auto found = look_up(host);
+    return found && found->size() == 1 ? found->front() : host;
   };
-  return a && b && a->port != 0 && a->port == b->port
-         && (covers(a->host, b->host) || covers(b->host, a->host));
+  const auto covers = [](const std::string& all, const std::string& part) {
+    const bool is_version_4 = part.find_first_not_of("0123456789.") == part.npos;
+    return all == part || (all == "0.0.0.0" && is_version_4)
+           || (all == "::" && part.find(':') != part.npos);
+  };
+  const auto one = only_address(a->host);
+  const auto other = only_address(b->host);
+  return covers(one, other) || covers(other, one);
 }
 
 /// Returns why the files in `directory` keep a node from using it; empty if they do not.
@@ -63,6 +70,12 @@ namespace understudy::detail {
     return {};
   const auto files = storage::survey_of(**opened);
   return !files && files.error().code == errc::storage_foreign ? files.error().detail : "";
+}
+
+/// Returns true if `directory` exists, and has no data of a node.
+[[nodiscard]] inline bool is_unused(const std::string& directory) {
+  const auto opened = storage::posix_directory::open(directory, storage::access::look);
+  return opened && storage::survey_of(**opened).map(&storage::survey::empty).value_or(false);
 }
 
 /// Returns the faults that a valid command line would show only during or after the start.
@@ -97,8 +110,8 @@ namespace understudy::detail {
     found.push_back("--data: this user cannot write to " + data);
   else if (!data.empty())
     add("--data: ", complaint_about_content(data));
-  if (std::error_code why; !restore.empty() && std::filesystem::is_empty(data, why)
-                           && node.expect <= 1 && ::access(restore.c_str(), R_OK) != 0)
+  if (!restore.empty() && node.expect <= 1 && is_unused(data)
+      && ::access(restore.c_str(), R_OK) != 0)
     found.push_back("--restore: cannot read " + restore);
   return found;
 }
