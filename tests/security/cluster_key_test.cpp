@@ -94,4 +94,10 @@ TEST_CASE("a key that is too short, too long or not kept secret is refused, with
   CHECK_FALSE(cluster_key::from(secret{}));
 }
 
+TEST_CASE("a key that is passed in place of its file is not shown") {
+  for (const auto& key : {std::string(64, 'f'), "q9/" + std::string(40, 'Z') + "="})
+    CHECK(cluster_key::load(key).error().detail
+          == "the cluster key file does not exist; its name is not shown, because it may be a key");
+}
+
 } // namespace cluster_key_test

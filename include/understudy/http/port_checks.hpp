@@ -5,6 +5,7 @@
 /// Checks the options of a port, and names each invalid option as its user has written it.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/http/port_options.hpp>
 #include <understudy/protocol/endpoint.hpp>
 
@@ -44,17 +45,9 @@ inline constexpr std::size_t shortest_token = 16;
 inline constexpr auto hidden_token_path
     = "the token file does not exist; its name is not shown, because it may be a token";
 
-/// Returns true if `path` may be a token that was passed by mistake, because not even its first
-/// component exists.
-[[nodiscard]] inline bool may_be_token(const std::string& path) {
-  std::error_code unknown;
-  return path.size() >= shortest_token
-         && !std::filesystem::exists(path.substr(0, path.find('/', 1)), unknown);
-}
-
 inline void check_token_file(const std::string& option, const std::string& path,
                              complaint_list& found) {
-  if (may_be_token(path))
+  if (understudy::detail::may_be_secret(path, shortest_token))
     found.push_back(option + ": " + hidden_token_path);
   else
     check_file(option, path, found);

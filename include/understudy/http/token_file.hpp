@@ -79,7 +79,7 @@ namespace detail {
 /// Returns the tokens in a text file, one from each line that is not blank, and at least one. The
 /// file needs the mode of a key file. An error text never contains a part of its content.
 [[nodiscard]] inline expected<std::vector<std::string>> read_token_file(const std::string& path) {
-  if (detail::may_be_token(path))
+  if (understudy::detail::may_be_secret(path, token_bytes_min))
     return fail(errc::invalid_option, detail::hidden_token_path);
   const auto content = security::read_file("token", path, security::readable_by::this_process,
                                            token_file_bytes_max);

@@ -3,6 +3,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/system_calls.hpp>
 #include <understudy/security/cluster_key.hpp>
 #include <understudy/security/openssl.hpp>
 #include <understudy/security/secret_file.hpp>
@@ -36,6 +37,9 @@ UNDERSTUDY_SEAM bool is_same(const mac& right, std::span<const std::byte> claime
 }
 
 UNDERSTUDY_SEAM expected<cluster_key> cluster_key::load(const std::string& path) {
+  if (understudy::detail::may_be_secret(path, cluster_key_bytes_min))
+    return fail(errc::invalid_option, "the cluster key file does not exist; its name is not shown, "
+                                      "because it may be a key");
   auto content = read_file("cluster key", path, readable_by::this_process, cluster_key_bytes_max);
   if (!content)
     return tl::unexpected<failure>{std::move(content.error())};

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <csignal>
 #include <initializer_list>
+#include <string>
 #include <string_view>
 
 namespace understudy::detail {
@@ -25,6 +26,12 @@ template <class Call> auto uninterrupted(Call call) {
 /// call can succeed later.
 [[nodiscard]] constexpr bool is_shortage(int number) {
   return number == EMFILE || number == ENFILE || number == ENOMEM || number == ENOBUFS;
+}
+
+/// Returns true if `path` may be a secret that was passed in place of its file, because it is long
+/// enough and not even its first component exists.
+[[nodiscard]] inline bool may_be_secret(const std::string& path, std::size_t shortest) {
+  return path.size() >= shortest && ::access(path.substr(0, path.find('/', 1)).c_str(), F_OK) != 0;
 }
 
 /// Writes to a pipe, and raises no SIGPIPE if its reader has gone.
