@@ -58,8 +58,6 @@ if(UNDERSTUDY_CAF)
   add_dependencies(stage_modules understudy_caf_hidden)
 endif()
 
-understudy_test(headers.reach "${CMAKE_CURRENT_SOURCE_DIR}/style/reach")
-
 # Without the compiled library, node_body.hpp includes its definitions, which need the supervisor.
 # So no header that the supervisor includes may include node_body.hpp.
 if(UNDERSTUDY_CAF)

@@ -9,6 +9,7 @@ endforeach()
 understudy_test(style.format "${PROJECT_SOURCE_DIR}/tools/format" --check)
 set_tests_properties(style.format PROPERTIES SKIP_REGULAR_EXPRESSION "clang-format-19 is missing")
 understudy_test(style.counts "${style}/counts")
+understudy_test(style.reach "${style}/reach")
 understudy_test(style.no_skips "${style}/no_skips")
 
 foreach(name IN ITEMS changed_files registry setup stages tiers)

@@ -5,7 +5,7 @@
 
 # A newcomer waits for this stage. Each further module or file with CAF adds up to a minute.
 understudy_stage(first
-  forwarding.* listener.* membership.* raft.* scenario.* storage.*
+  forwarding.* listener.* membership.* raft.* scenarios.* storage.*
   structures.counters structures.limiter structures.locks structures.mailboxes structures.map
   structures.queue
   named.named node.node simulator.short_sweep system.orders)
