@@ -32,6 +32,13 @@ switchboard_options running(const std::string& service) {
   return o;
 }
 
+numbers senders_to(const exchange_hall::office& one) {
+  numbers all;
+  for (const auto& m : one.messages)
+    all.push_back(m.from.value);
+  return all;
+}
+
 } // namespace
 
 TEST_CASE("messages sent before the connection exists wait for it in order") {
@@ -308,6 +315,7 @@ TEST_CASE("there is a limit to connections") {
   for (const std::uint64_t other : {2u, 3u, 4u, 5u, 6u}) {
     hall.open(other);
     hall.send(other, exchange_hall::address_of(1));
+    hall.run_for(100ms);
   }
   hall.run_for(1s);
   const auto& seen = hall.at(1).switchboard.counters();
@@ -331,21 +339,20 @@ TEST_CASE("clients that use all connections lock no node out, and the next clien
     auto own = exchange_hall::hello_of(other);
     own.role = other == 5 ? peer_role::node : peer_role::client;
     hall.open(own, options);
-    hall.send(other, exchange_hall::address_of(1), other);
+    hall.ask(other, 1);
     hall.run_for(100ms);
   }
   hall.run_for(2s);
-  CHECK(hall.received(1, 5) == numbers{5});
-  CHECK(hall.received(1, 4).empty());
+  CHECK(senders_to(hall.at(1)) == numbers{2, 3, 5});
   CHECK(hall.at(4).lost.empty()); // it has never taken a connection for established
   CHECK(hall.at(4).switchboard.counters().dialed < 20);
-  CHECK(hall.at(1).complaints.at(0).starts_with("refused a connection, because connections_max"));
+  CHECK(hall.at(1).complaints.at(0).find("connections_max is reached") != std::string::npos);
 
   hall.kill(2);
   hall.kill(3);
-  hall.send(4, exchange_hall::address_of(1), 6);
+  hall.ask(4, 1);
   hall.run_for(1s);
-  CHECK(hall.received(1, 4).back() == 6);
+  CHECK(senders_to(hall.at(1)).back() == 4);
 }
 
 TEST_CASE("the last files of a process are for nodes, and not for clients") {
@@ -355,11 +362,10 @@ TEST_CASE("the last files of a process are for nodes, and not for clients") {
   client.role = peer_role::client;
   hall.open(client);
   hall.open(3);
-  hall.send(2, exchange_hall::address_of(1));
-  hall.send(3, exchange_hall::address_of(1));
+  hall.ask(2, 1);
+  hall.ask(3, 1);
   hall.run_for(1s);
-  CHECK(hall.received(1, 2).empty());
-  CHECK(hall.received(1, 3) == numbers{1});
+  CHECK(senders_to(hall.at(1)) == numbers{3});
   CHECK(hall.at(1).complaints.at(0).find("limit of open files") != std::string::npos);
 }
 

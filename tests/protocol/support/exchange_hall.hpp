@@ -83,6 +83,13 @@ public:
     settle(from);
   }
 
+  /// Sends a message that a client may send too.
+  void ask(std::uint64_t from, std::uint64_t to) {
+    at(from).switchboard.send(address_of(to), protocol::encode(understudy::members_request{}),
+                              now_);
+    settle(from);
+  }
+
   /// Runs the simulation for `limit`.
   void run_for(understudy::interval limit) {
     const auto end = now_ + limit;
