@@ -170,6 +170,13 @@ TEST_CASE_FIXTURE(asking, "an attempt that has ended can send no request") {
   CHECK(usage().waiting == 1);
 }
 
+TEST_CASE_FIXTURE(asking, "an attempt that has begun before a restore commits nothing") {
+  now.index.value += 2 * mail::restore_gap; // its request and the reply are lost
+  CHECK(apply(mail::finish_timed{{{{first}}}}).verdicts.at(0) == mail::verdict::outdated);
+  CHECK(request(attempt_of("outer")) == errc::none);
+  CHECK(end("outer") == mail::verdict::done);
+}
+
 TEST_CASE_FIXTURE(asking, "a pause refuses only the request that no attempt has sent yet") {
   request(first);
   apply(mail::pause_names{"", "inner"});

@@ -195,9 +195,16 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
   return mail::verdict::done;
 }
 
+/// A token and a turn are each at least the index of the entry that has drawn them.
+[[nodiscard]] inline bool precedes_restore(const mail::attempt& one, const applied_at& at) {
+  return at.index.value >= std::max(one.token.value, one.turn.value) + mail::restore_gap;
+}
+
 /// `submit` is set if the result has a command.
 inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, const applied_at& at,
                                   const result_submitter& submit = {}) {
+  if (in.format >= 5 && precedes_restore(r.of, at) && in.is_open(r.of))
+    in.slots.replace_token(r.of.name, at); // the restore may have undone the handler's requests
   if (!in.is_open(r.of)) {
     in.note_void(r.of.turn, "its attempt had already ended", at);
     return mail::verdict::outdated;
