@@ -42,6 +42,7 @@ private:
   enum class poison : std::uint8_t { all, every_second, timers };
 
   static constexpr const char* deadly_name = "k/5";
+  static constexpr interval long_lease = 6s;
 
   [[nodiscard]] bool fails(double chance) override {
     return trouble_ <= trouble::operators && happens(chance);
@@ -79,14 +80,29 @@ private:
 
   // -- processes ----------------------------------------------------------------------------------
 
+  [[nodiscard]] bool has_ended() const { return undone_.empty() || calm_for_ > 1min; }
+  /// Some clusters are too slow for short leases, even without faults.
+  [[nodiscard]] bool is_slow() const { return calm_for_ > 10s; }
+  [[nodiscard]] bool needs_longer_lease(const mail_process& one) const {
+    return is_slow() && !one.is_held() && one.lease() < long_lease;
+  }
+
+  /// After a recovery, most nodes may be outside the cluster.
+  [[nodiscard]] member_id place_for_process() {
+    for (const auto* one : running_)
+      if (is_slow() && one->is_held() && random().chance(0.3))
+        return one->at;
+    return any_caller();
+  }
+
   /// Replaces each process that has ended. After the faults, the processes run until the mailboxes
   /// have drained, or for a minute.
   void keep_processes() {
     if (is_stopped())
       calm_down();
-    const bool ends = undone_.empty() || calm_for_ > 1min;
+    const bool ends = has_ended();
     for (auto*& one : running_) {
-      if (one && (ends || one->is_cut_off()))
+      if (one && (ends || one->is_cut_off() || needs_longer_lease(*one)))
         one->crash();
       if (ends || (one && !one->is_dead()))
         continue;
@@ -105,7 +121,9 @@ private:
     const auto slowest_clock = ((1'000 + drift_permille().value_or(0)) * 9 + 9) / 10 + 1;
     const bool is_brief
         = (trouble_ == trouble::any || trouble_ == trouble::deadly_name) && !is_stopped();
-    mail::host_terms terms{is_brief ? random().between(500ms, 1'200ms) : 2s,
+    mail::host_terms terms{is_brief    ? random().between(500ms, 1'200ms)
+                           : is_slow() ? long_lease
+                                       : 2s,
                            handle_limit,
                            300ms,
                            400ms,
@@ -124,7 +142,7 @@ private:
     auto& added = all_.emplace_back(
         mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag,
                                    release},
-        any_caller(), random().chance(0.7) ? slowest_clock : 1'100, terms, random().next());
+        place_for_process(), random().chance(0.7) ? slowest_clock : 1'100, terms, random().next());
     senders_[&added] = names + all_.size();
     on_process(added);
     watch(added, 0);
@@ -420,20 +438,26 @@ private:
       return one->start.name == always_on && one->in->is_held() && !one->is_stopping;
     };
     judge(std::ranges::any_of(actors(), is_always_on), "the name that is always on has no actor");
-    send(any_caller(), mail::get_usage{}, [judge](const auto& got) {
-      judge(got.reply && got.reply->waiting + got.reply->delayed == 0, "messages still wait");
+    ask_anyone(mail::get_usage{}, [judge](const mail::usage& got) {
+      judge(got.waiting + got.delayed == 0, "messages still wait");
     });
-    const auto judge_share = [judge](const auto& got) {
-      const auto slots = got.reply.value_or(mail::take::reply{}).slots;
-      const auto owned
-          = std::ranges::count_if(slots, [](auto slot) { return slot.token.value != 0; });
-      judge(owned == 85 || owned == 86,
-            "one of three hosts has " + std::to_string(owned) + " slots");
-    };
-    interval delay{0}; // a node with a low `calls_max` would refuse some of these queries
     for (const auto* one : running_)
-      run().schedule(delay += 100ms,
-                     [=, this] { send(any_caller(), mail::take{one->token()}, judge_share); });
+      ask_anyone(mail::take{one->token()}, [judge](const mail::take::reply& got) {
+        const auto owned
+            = std::ranges::count_if(got.slots, [](auto slot) { return slot.token.value != 0; });
+        judge(owned == 85 || owned == 86,
+              "one of three hosts has " + std::to_string(owned) + " slots");
+      });
+  }
+
+  /// Repeats a query, because a node may be outside the cluster, or have a low `calls_max`.
+  template <class Query, class Then> void ask_anyone(const Query& what, const Then& then) {
+    send(any_caller(), what, [=, this](const auto& got) {
+      if (got.reply)
+        then(*got.reply);
+      else if (!has_ended())
+        run().schedule(100ms, [=, this] { ask_anyone(what, then); });
+    });
   }
 
   trouble trouble_;

@@ -60,6 +60,7 @@ public:
   [[nodiscard]] bool is_cut_off() const { return failing_since_ < now() - std::chrono::seconds{5}; }
   /// Returns what `singleton_lease::is_held` would return, even during a pause.
   [[nodiscard]] bool is_held() const { return !is_dead_ && now() < held_until_; }
+  [[nodiscard]] interval lease() const { return terms_.lease; }
   [[nodiscard]] structures::fencing_token token() const { return token_; }
   [[nodiscard]] const mail::host_origin& origin() const { return terms_.origin; }
 

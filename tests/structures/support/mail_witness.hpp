@@ -130,6 +130,7 @@ protected:
 
   void on_message(const test_actor& self) {
     const auto& what = self.work;
+    doubted_.erase({what.of.turn, what.of.token}); // a lagging node can offer a turn again
     require(self.in->release() == host_release::version_1
                 || salts_.try_emplace(what.id, what.salt).first->second == what.salt,
             "A13", "two attempts of a message have different keys");
