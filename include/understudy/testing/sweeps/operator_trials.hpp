@@ -119,9 +119,18 @@ private:
     const auto seen = run_.look(run_.leader());
     const auto plan = run_.part<monitor>(run_.leader()).status().plan;
     return seen.newest.index == seen.committed.index && !seen.newest.content->joint() && plan
-           && is_at_rest(plan->reason)
+           && is_at_rest(plan->reason) && !awaits_successor(plan->reason, *seen.newest.content)
            && std::ranges::none_of(seen.newest.content->members, [this](const member& m) {
                 return m.status == standing::leaving && is_at_work(m.id);
+              });
+  }
+
+  /// Returns true if an evicted voter has to stay, as while its only successor loads a snapshot.
+  [[nodiscard]] bool awaits_successor(plan_reason reason, const configuration& in) {
+    return reason == plan_reason::last_member
+           && std::ranges::any_of(in.members, [&](const member& m) {
+                return m.status == standing::evicted && detail::contains(in.voters, m.id)
+                       && run_.runs(m.id);
               });
   }
 
