@@ -80,7 +80,6 @@ private:
 
   // -- processes ----------------------------------------------------------------------------------
 
-  [[nodiscard]] bool has_ended() const { return undone_.empty() || calm_for_ > 1min; }
   /// Some clusters are too slow for short leases, even without faults.
   [[nodiscard]] bool is_slow() const { return calm_for_ > 10s; }
   [[nodiscard]] bool needs_longer_lease(const mail_process& one) const {
@@ -96,11 +95,11 @@ private:
   }
 
   /// Replaces each process that has ended. After the faults, the processes run until the mailboxes
-  /// have drained, or for a minute.
+  /// have drained.
   void keep_processes() {
     if (is_stopped())
       calm_down();
-    const bool ends = has_ended();
+    const bool ends = undone_.empty();
     for (auto*& one : running_) {
       if (one && (ends || one->is_cut_off() || needs_longer_lease(*one)))
         one->crash();
@@ -455,7 +454,7 @@ private:
     send(any_caller(), what, [=, this](const auto& got) {
       if (got.reply)
         then(*got.reply);
-      else if (!has_ended())
+      else if (!undone_.empty())
         run().schedule(100ms, [=, this] { ask_anyone(what, then); });
     });
   }

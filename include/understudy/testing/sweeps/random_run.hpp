@@ -294,7 +294,8 @@ private:
     if (!ended() && plan_.thins_out)
       thin_out();
     if (!ended() && plan_.replaces)
-      if (const auto victim = trials_.replace_a_voter()) {
+      // The snapshot of a guest can take minutes in the smallest chunks.
+      if (const auto victim = trials_.replace_a_voter(std::chrono::minutes{run_.guest() ? 4 : 0})) {
         if (random_.chance(0.5))
           faults_.start_again(*victim);
         converge();

@@ -120,8 +120,9 @@ public:
   // -- L4: a voter ends, and a listener takes its seat ------------------------------------------
 
   /// Crashes a dispensable voter, and waits until a listener has taken its seat. Returns the voter,
-  /// or nothing if there is no dispensable voter or no listener.
-  std::optional<member_id> replace_a_voter() {
+  /// or nothing if there is no dispensable voter or no listener. `loading` is the time that the
+  /// listener may need for a snapshot.
+  std::optional<member_id> replace_a_voter(interval loading = {}) {
     auto victims = alive_voters();
     std::erase_if(victims, [&](member_id id) { return !can_do_without(run_, id); });
     if (victims.empty() || !has_listener())
@@ -131,7 +132,7 @@ public:
     const auto victim = at_the_top ? leader : random_.pick(victims);
     const auto since = run_.now();
     const auto due = slowest_clock(evict_after());
-    const auto limit = due + slowest_clock(patience() * 5);
+    const auto limit = due + slowest_clock(patience() * 5) + loading;
     run_.crash(victim);
     while (seats_missing() > 0) {
       run_.run_for(patience() / 16);
