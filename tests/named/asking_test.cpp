@@ -74,6 +74,9 @@ struct purses : as_member<2, mailboxes, 5> {};
 struct bank : combined<bank, totals, purses> {};
 struct older_purses : as_member<1, mailboxes, 4> {};
 struct older_bank : combined<older_bank, older_purses> {};
+struct updated_bank : combined<updated_bank, older_purses> {
+  using versions = service_version<2, raises_member<2, older_purses, 5>>;
+};
 
 } // namespace asking_test
 
@@ -416,6 +419,18 @@ TEST_CASE("a request says how to raise an older version of mailboxes") {
   const auto text = text_of(bench.request<purse>("ann", act{}));
   CHECK(has(text, "needs version 5 of mailboxes"));
   CHECK(has(text, "add raises_member<2, asking_test::older_purses, 5>"));
+}
+
+TEST_CASE("a handler that tests the version makes its first request after the switch") {
+  testing::actor_bench<updated_bank> bench;
+  REQUIRE(bench.begin_update());
+  const auto asks
+      = [](const self& me) { return me.version() >= 2 ? me.request("bob", add{5}).value() : 0; };
+  REQUIRE(bench.host({purses_with(asks)}));
+  CHECK(bench.request<purse>("ann", act{}) == 0);
+  REQUIRE(bench.finish_update());
+  CHECK(bench.request<purse>("ann", act{}) == 5);
+  CHECK(bench.warnings().empty());
 }
 
 TEST_CASE_FIXTURE(on_node, "an embedded node handles no fatal signal") {
