@@ -37,6 +37,15 @@ lose() {
   done
 } 2>/dev/null
 
+# until_exited NAME [SECONDS]: waits for the exit of this process, and returns its status.
+until_exited() {
+  local id=${process[$1]}
+  within "${2:-120}" "the exit of $1" has_exited "$id"
+  unset "process[$1]"
+  wait "$id"
+}
+has_exited() { ! kill -0 "$1" 2>/dev/null; }
+
 # until_logged NAME PATTERN: waits for a line of a spawned command, and stores it in `said`.
 until_logged() { within 120 "'$2' in the log of $1" has_logged "$@"; }
 has_logged() {

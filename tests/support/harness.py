@@ -30,8 +30,9 @@ Word = str | Path
 
 PROJECT = Path(__file__).resolve().parents[2]
 PROGRAMS = [os.path.abspath(word) for word in itertools.takewhile(os.path.isfile, sys.argv[1:])]
-NODE = next(iter(PROGRAMS), 'node')
-NODECTL = next((one for one in PROGRAMS if one.endswith('/nodectl')), 'nodectl')
+NODE = next(iter(PROGRAMS), '<the arguments name no program>')
+NODECTL = next((one for one in PROGRAMS if one.endswith('/nodectl')),
+               '<the arguments name no nodectl>')
 
 PATIENCE = 60  # seconds for one request
 DEADLINE = 120  # seconds for one wait
@@ -307,12 +308,32 @@ def start_nginx(test: unittest.TestCase, port: int, servers: str) -> str:
 
 def main() -> None:
     """Runs the script's unittest cases. The arguments after the programs select among them."""
-    unittest.main(argv=sys.argv[:1] + sys.argv[1 + len(PROGRAMS):])
+    unittest.main(argv=sys.argv[:1] + sys.argv[1 + len(PROGRAMS):], testRunner=_Runner)
+
+
+def _show_logs(error: BaseException) -> None:
+    if not isinstance(error, WaitError):  # which contains them
+        print(last_log_lines(), file=sys.stderr)
+
+
+class _Result(unittest.TextTestResult):
+    """Shows the logs at each failure, before the cleanup of the case kills its processes."""
+
+    def addFailure(self, test: unittest.TestCase, err: Any) -> None:
+        _show_logs(err[1])
+        super().addFailure(test, err)
+
+    def addError(self, test: unittest.TestCase, err: Any) -> None:
+        _show_logs(err[1])
+        super().addError(test, err)
+
+
+class _Runner(unittest.TextTestRunner):
+    resultclass = _Result
 
 
 def _report(kind: type[BaseException], error: BaseException, trace: Any) -> None:
-    if kind is not WaitError:
-        print(last_log_lines(), file=sys.stderr)
+    _show_logs(error)
     sys.__excepthook__(kind, error, trace)
 
 
@@ -323,3 +344,9 @@ def _clean_up() -> None:
 
 sys.excepthook = _report
 atexit.register(_clean_up)
+for _number in signal.SIGTERM, signal.SIGHUP:  # they end the test as Ctrl-C does, with the cleanup
+    if signal.getsignal(_number) == signal.SIG_DFL:
+        signal.signal(_number, signal.default_int_handler)
+for _word in sys.argv[1:]:
+    if '/' in _word and not os.path.exists(_word):
+        sys.exit(f'{_word} does not exist')
