@@ -4,11 +4,12 @@
 
 #include <doctest/doctest.h>
 
+#include "support/eventually.hpp"
+
 #include <atomic>
 #include <cstdint>
 #include <future>
 #include <string>
-#include <thread>
 #include <utility>
 
 namespace cow_element_test {
@@ -61,8 +62,7 @@ TEST_CASE("other threads read, copy, change and destroy copies while the map cha
     });
     for (int i = 0; i < 100; ++i)
       transfer(all, random);
-    while (!destroyed.load(std::memory_order_relaxed))
-      std::this_thread::yield();
+    REQUIRE(test_support::eventually([&] { return destroyed.load(std::memory_order_relaxed); }));
     for (int i = 0; i < 100; ++i)
       transfer(all, random);
     REQUIRE(sum.get() == 0);

@@ -8,13 +8,13 @@
 #include <doctest/doctest.h>
 
 #include "hostile/support/stranger.hpp"
+#include "support/eventually.hpp"
 
 #include <chrono>
 #include <cstddef>
 #include <mutex>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -255,9 +255,7 @@ TEST_CASE_FIXTURE(recorder, "a caller that asks first is told to send its body, 
 TEST_CASE_FIXTURE(recorder, "a caller that waits for the close still reads the response") {
   auto caller = connect();
   caller.say(next);
-  const auto until = std::chrono::steady_clock::now() + hostile::patience;
-  while (!caller.is_over() && std::chrono::steady_clock::now() < until)
-    std::this_thread::yield();
+  CHECK(test_support::eventually([&] { return caller.is_over(); }));
   CHECK(caller.hear_all().starts_with("HTTP/1.1 200 "));
 }
 

@@ -23,7 +23,6 @@
 #include <string>
 #include <string_view>
 #include <system_error>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -283,8 +282,7 @@ TEST_CASE("large requests and responses are refused while the port has no memory
   CHECK(says(small.client.Get("/large")->body, "already use 50000 bytes"));
   CHECK(small.client.Put("/a", body + body, "text/plain")->status == 503);
   CHECK(small.counters.refused_for(http_shortage::memory) == 2);
-  while (small.counters.connections > 0)
-    std::this_thread::yield();
+  REQUIRE(test_support::eventually([&] { return small.counters.connections == 0; }));
   CHECK(small.client.Put("/a", body, "text/plain")->status == 200);
 }
 
@@ -446,8 +444,7 @@ TEST_CASE("when the process has no file left the server says so, and accepts aga
   static_cast<void>(std::generic_category().message(EMFILE));
   busy_server busy{{}};
   REQUIRE(busy.ask("/"));
-  while (busy.counters.connections > 0)
-    std::this_thread::yield();
+  REQUIRE(test_support::eventually([&] { return busy.counters.connections == 0; }));
   ::rlimit before{};
   REQUIRE(::getrlimit(RLIMIT_NOFILE, &before) == 0);
   const int lowest = ::dup(STDIN_FILENO);
@@ -555,8 +552,7 @@ TEST_CASE("a reader that takes nothing loses its stream") {
   wire stuck{brief.server.address().port};
   stuck.say("GET /endless HTTP/1.1\r\nHost: a\r\n\r\n");
   CHECK(stuck.hear(12) == "HTTP/1.1 200");
-  while (brief.counters.connections > 0)
-    std::this_thread::yield();
+  REQUIRE(test_support::eventually([&] { return brief.counters.connections == 0; }));
   CHECK_FALSE(stuck.hear().ends_with("\r\n0\r\n\r\n"));
 }
 
@@ -628,8 +624,7 @@ TEST_CASE("a refused upload may continue for as long as any request") {
   wire slow{brief.server.address().port};
   slow.say("PUT /a HTTP/1.1\r\nHost: a\r\nContent-Length: 99999999\r\n\r\n");
   CHECK(slow.hear(12) == "HTTP/1.1 413");
-  while (brief.counters.connections > 0)
-    std::this_thread::yield();
+  REQUIRE(test_support::eventually([&] { return brief.counters.connections == 0; }));
   CHECK(std::chrono::steady_clock::now() - begun >= 2s);
 }
 
