@@ -136,7 +136,8 @@ template <class M>
                                                 [[maybe_unused]] std::uint32_t version) {
   if constexpr (requires { requires command_of<typename M::silence_command, M>; })
     if (since_of<typename M::silence_command> <= version)
-      return {encode_command<M>(M::silence_command::of(what))};
+      return {what.has_ended ? encode_command<M>(M::end_command::of(what))
+                             : encode_command<M>(M::silence_command::of(what))};
   return {};
 }
 

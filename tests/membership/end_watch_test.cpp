@@ -8,6 +8,7 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <vector>
 
 namespace end_watch_test {
 
@@ -29,13 +30,14 @@ struct watching {
     ticket_sequence tickets;
     journal notes;
     outbox out;
-    watch.pump({{1}, view, signs, now, tickets, notes, out});
+    due = watch.pump({{1}, view, signs, now, tickets, notes, out});
     return out.notices.empty() ? std::nullopt : std::optional{out.notices[0].get<node_event>()};
   }
 
   core_view view{.term = {1}, .leader = {2}};
   instant now = {};
   detail::end_watch watch;
+  std::vector<member_id> due;
 };
 
 TEST_CASE_FIXTURE(watching,
@@ -46,6 +48,25 @@ TEST_CASE_FIXTURE(watching,
   CHECK_FALSE(event_after({{3}, true}));
   watch.connected({3});
   CHECK(event_after({{3}, true}));
+}
+
+TEST_CASE_FIXTURE(watching, "an end is due for a report once more when the log has grown") {
+  const std::vector<member_id> ended{{4}};
+  event_after({{4}, true});
+  CHECK(due == ended);
+  event_after();
+  CHECK(due.empty());
+  view.last.index = view.last.index.next();
+  SUBCASE("the member stays away") {
+    CHECK_FALSE(event_after());
+    CHECK(due == ended);
+    view.last.index = view.last.index.next();
+  }
+  SUBCASE("the member has restarted, and may have a new host") {
+    watch.connected({4});
+  }
+  event_after();
+  CHECK(due.empty());
 }
 
 TEST_CASE_FIXTURE(watching,

@@ -20,7 +20,9 @@ using reports = std::vector<std::string>;
 /// Node 1 leads the voters 1 to 3 and the listener 4.
 struct leader {
   static std::vector<bytes> encode(const detail::member_silent& what, std::uint32_t) {
-    return {bytes{std::to_string(what.who.value) + (what.risks_data ? " risks" : "")}};
+    return {
+        bytes{std::to_string(what.who.value) + (what.risks_data ? " risks" : "")
+              + (what.has_ended ? " ended through " + std::to_string(what.through.value) : "")}};
   }
 
   /// Runs in steps of 50 ms, while the members in `alive` probe. Returns the reports.
@@ -30,7 +32,7 @@ struct leader {
       for (const auto id : alive)
         if (now.time_since_epoch() % 300ms == 0ms)
           watch.probed(id, now);
-      watch.pump(options, {{1}, view, signs, now, tickets, notes, out}, {});
+      watch.pump(options, context(), {});
     }
     reports all;
     for (auto& one : std::exchange(out.notices, {})) {
@@ -39,6 +41,8 @@ struct leader {
     }
     return all;
   }
+
+  monitor_context context() { return {{1}, view, signs, now, tickets, notes, out}; }
 
   monitor_options options{.election_timeout = 600ms, .encode_silence = encode};
   placed_configuration roster{
@@ -94,6 +98,15 @@ TEST_CASE_FIXTURE(leader, "only a leader with a majority reports a silence") {
     view.leads = false;
   }
   CHECK(run_for(5s).empty());
+}
+
+TEST_CASE_FIXTURE(leader, "only a leader reports the end of a member, and does so at once") {
+  detail::silence_reporter::report_end({4}, options, context(), {});
+  detail::silence_reporter::report_end({3}, options, context(), {});
+  CHECK(run_for(0s) == reports{"4 ended through 9", "3 risks ended through 9"});
+  view.leads = false;
+  detail::silence_reporter::report_end({4}, options, context(), {});
+  CHECK(run_for(0s).empty());
 }
 
 TEST_CASE_FIXTURE(leader, "the timing of the node scales the time of a silence") {

@@ -57,12 +57,12 @@ using test_support::eventually;
 struct lighting : small_cluster<house> {
   /// Returns once the host follows the rules for silences. No test waits for its lease.
   named_host host(const node<house>& on) {
-    const auto before = usage().hosts;
+    ++hosts;
     auto added = spawn_host(system, on.member<lamps>(), {kind<lamp>()}, {.lease = 10min, .log = {}})
                      .value();
     REQUIRE(got(boxes.submit(mailboxes::pause_names{"none"})));
     REQUIRE(eventually([&] {
-      return usage().hosts > before
+      return usage().hosts == hosts
              && got(boxes.query(mailboxes::list_pauses{})).value().unaware.empty();
     }));
     return added;
@@ -72,6 +72,7 @@ struct lighting : small_cluster<house> {
     return got(boxes.query(mailboxes::get_usage{})).value_or(mail::usage{.hosts = UINT64_MAX});
   }
 
+  std::uint64_t hosts = 0;
   caller<mailboxes> boxes = first.member<lamps>();
   named_client names{system, boxes};
 };
@@ -102,6 +103,15 @@ TEST_CASE_FIXTURE(lighting, "the names of a silent node move long before the end
   }));
   testing::crash(others[0]);
   CHECK(got(std::move(checked)) == true);
+}
+
+TEST_CASE_FIXTURE(lighting, "a leader without a host ends the host of a node that has crashed") {
+  node_options options{.name = "b"};
+  options.listener = true;
+  const auto listener = add_node(options);
+  const auto lost = host(listener);
+  testing::crash(listener);
+  CHECK(eventually([&] { return usage().hosts == 0; }));
 }
 
 TEST_CASE_FIXTURE(lighting, "a periodic timer ticks until its handler cancels it") {

@@ -116,10 +116,11 @@ int main(int argc, char** argv) {
     });
   const auto start = [](understudy::service<structures::mailboxes>& here) {
     const std::uint32_t version = std::getenv("VERSION") != nullptr ? 2 : 1;
+    const auto lease = std::getenv("LONG_LEASE") != nullptr ? 600s : 3s;
     here.keep(structures::spawn_host(here.system(), here.node(),
                                      {structures::kind<account>(), structures::kind<transfer>(),
                                       structures::kind<device>(serve)},
-                                     {.lease = 3s, .service_version = version})
+                                     {.lease = lease, .service_version = version})
                   .value());
   };
   understudy::service_options options;

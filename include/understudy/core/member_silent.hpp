@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// Lets the leader report a silent member to its state machine.
+/// Lets the leader report a silent or ended member to its state machine.
 ///
-/// A state machine names the command for that as `silence_command`. The command has a static
-/// function `of(member_silent)`.
+/// A state machine names two commands for that: `silence_command` and `end_command`. Each has a
+/// static function `of(member_silent)`. Both need the version that has `silence_command`.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/ids.hpp>
@@ -15,11 +15,12 @@
 
 namespace understudy::detail {
 
-/// A member from which the leader has received nothing for a while. Its process may still run.
+/// A member from which the leader receives nothing. Its process may still run.
 struct member_silent {
   member_id who = {};
-  log_index through = {};  ///< the member was already silent when this was the last entry
+  log_index through = {};  ///< the member was already silent or gone at this entry
   bool risks_data = false; ///< the end of one more process can cost the majority for good
+  bool has_ended = false;  ///< it refuses connections, as in the event `process_ended`
 };
 
 /// Returns the encoded commands for a silence that exist in `version` of the state machine.

@@ -375,7 +375,8 @@ public:
         leader_zone_.pump(s, links_, options_->election_timeout,
                           leadership_ && leadership_->must_stay());
       divergences_.pump(s);
-      ends_.pump(s);
+      for (const auto who : ends_.pump(s))
+        detail::silence_reporter::report_end(who, *options_, s, ends_);
       silent_.pump(*options_, s, ends_);
       links_.pump(s, presence_pause());
       if (!predecessor_.is_over())

@@ -62,6 +62,7 @@ public:
                             list_largest, mail::list_void_results>;
   using carrier = mail::finish_submitting;
   using silence_command = mail::report_silence;
+  using end_command = mail::report_end;
 
   static constexpr structure_version machine_version{5};
   using structure_for_strings = mailboxes; ///< every service describes that type

@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <vector>
 
 namespace understudy::detail {
@@ -30,14 +31,21 @@ public:
 
   void connected(member_id who) { ends_.erase(who); }
 
-  void pump(monitor_context s) {
+  /// Returns the members of the new events. The view can be a heartbeat old, and lack a member's
+  /// last entries. So each member is returned once more when the view shows a longer log.
+  std::vector<member_id> pump(monitor_context s) {
     const auto leader = s.view.leads ? s.self : s.view.leader;
     std::erase_if(ends_, [&](const auto& one) {
       const auto& [who, known] = one;
       return (s.now - known.at >= recent && !find(s.roster(), who))
              || (known.announced == s.view.term && s.signs.had_contact(who, known.at + in_flight));
     });
+    std::vector<member_id> due;
     for (auto& [who, known] : ends_) {
+      if (known.repeats_after && s.view.last.index > *known.repeats_after) {
+        known.repeats_after.reset();
+        due.push_back(who);
+      }
       if (!leader || leader == who || known.announced == s.view.term || s.now - known.at >= recent)
         continue;
       known.announced = s.view.term;
@@ -45,7 +53,10 @@ public:
                             .who = who,
                             .index = known.last,
                             .risks_data = risks_data(s.roster(), who)});
+      known.repeats_after = s.view.last.index;
+      due.push_back(who);
     }
+    return due;
   }
 
   /// Returns true if the end of one more process, after that of `lost`, can cost the majority.
@@ -63,6 +74,7 @@ private:
     instant at = {};
     log_index last = {}; ///< of this node's log at that time
     term_number announced = {};
+    std::optional<log_index> repeats_after = {};
   };
 
   [[nodiscard]] bool is_fragile(const configuration& in, const std::vector<member_id>& voters,

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Lets the leader report silent members to the state machine, so that their named actors move.
+/// Lets the leader report silent and ended members to the state machine, so that their named actors
+/// move.
 ///
 /// Each member of each release probes the leader twice in an election timeout, directly or through
 /// a voter. A probe needs neither the disk nor the state machine. So a member that was in contact
@@ -51,6 +52,13 @@ public:
     }
   }
 
+  /// The leader may be the only node that was connected to `who`, and it may have no host.
+  static void report_end(member_id who, const monitor_options& o, monitor_context s,
+                         const end_watch& ends) {
+    if (o.encode_silence && s.view.leads)
+      report({who, s.view.last.index, ends.risks_data(s.roster(), who), true}, o, s);
+  }
+
 private:
   /// A late renewal of a host, or a lost command, can void a report.
   static constexpr int reports_max = 3;
@@ -61,22 +69,28 @@ private:
     log_index through = {}; ///< the last entry in the middle of the present period; 0: before that
   };
 
+  [[nodiscard]] static interval limit_of(const monitor_options& o) {
+    return o.election_timeout + o.suspect_after * 3 / 2;
+  }
+
   static void watch(member_id who, silence& known, const monitor_options& o, monitor_context& s,
                     const end_watch& ends) {
     if (known.reports == reports_max)
       return;
-    const auto limit = o.election_timeout + o.suspect_after * 3 / 2;
+    const auto limit = limit_of(o);
     const auto due = known.since + (known.reports + 1) * limit;
     if (known.through == log_index{} && s.now >= due - limit / 2)
       known.through = s.view.last.index;
     if (s.now < due)
       return s.out.wake(std::max(due, s.now + o.suspect_after / 8));
     ++known.reports;
-    const member_silent what{who, std::exchange(known.through, {}),
-                             ends.risks_data(s.roster(), who)};
+    report({who, std::exchange(known.through, {}), ends.risks_data(s.roster(), who)}, o, s);
+  }
+
+  static void report(const member_silent& what, const monitor_options& o, monitor_context& s) {
     for (auto& body : o.encode_silence(what, s.view.committed.content->machine_version))
       s.out.tell(local_call{.body = command{.body = std::move(body)},
-                            .deadline = s.now + limit,
+                            .deadline = s.now + limit_of(o),
                             .urgent = true,
                             .lane = call_lane::hosts});
   }

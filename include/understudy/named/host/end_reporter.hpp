@@ -4,7 +4,9 @@
 /// \file
 /// Reports to `mailboxes` on which node a host runs, and which other nodes have ended.
 ///
-/// The leader's verdict counts. That of another node counts only if the leader has no host.
+/// The leader's verdict counts. That of another node counts only if the leader has no host. From
+/// version 5 of `mailboxes` on, the leader's monitor reports each end too. Only the first report
+/// has an effect.
 
 #include <understudy/core/node_event.hpp>
 #include <understudy/named/calls/channel.hpp>

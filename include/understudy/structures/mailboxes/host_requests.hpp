@@ -281,6 +281,10 @@ struct report_end {
   log_index through = {};     ///< a host that was introduced after this entry stays
   member_id yields_to = {};   ///< the command has no effect if this node has a host
   bool defers_trials = false; ///< suspect messages wait for the deadline of the old lease
+
+  [[nodiscard]] static report_end of(const understudy::detail::member_silent& what) {
+    return {what.who, what.through, {}, what.risks_data};
+  }
   template <class Archive> void serialize(Archive& archive) {
     archive(node, through, yields_to, defers_trials);
   }
