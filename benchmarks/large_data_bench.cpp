@@ -81,7 +81,7 @@ struct plain_table {
 
 } // namespace large_data_bench
 
-UNDERSTUDY_MESSAGES(plain_table_messages, large_data_bench::plain_table::put)
+UNDERSTUDY_MESSAGES_OF(plain_table_messages, large_data_bench::plain_table::put)
 
 namespace large_data_bench {
 

@@ -77,8 +77,8 @@ struct dossier {
   std::string text = std::string(50'000, 'x');
 };
 
-struct numbers : understudy::as_member<1, counters<>, 2> {};
-struct entities : understudy::as_member<2, mailboxes, 5> {};
+struct numbers : understudy::as_member<1, counters<>> {};
+struct entities : understudy::as_member<2, mailboxes> {};
 struct service : understudy::combined<service, numbers, entities> {};
 
 } // namespace named_bench

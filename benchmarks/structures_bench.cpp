@@ -61,10 +61,10 @@ const std::string value(100, 'v');
 
 using text_map = map<std::string, std::string>;
 
-struct texts : understudy::as_member<1, text_map, 2> {};
-struct numbers : understudy::as_member<2, counters<>, 2> {};
-struct leases : understudy::as_member<3, locks<>, 2> {};
-struct jobs : understudy::as_member<4, queue<>, 3> {};
+struct texts : understudy::as_member<1, text_map> {};
+struct numbers : understudy::as_member<2, counters<>> {};
+struct leases : understudy::as_member<3, locks<>> {};
+struct jobs : understudy::as_member<4, queue<>> {};
 struct service : understudy::combined<service, texts, numbers, leases, jobs> {};
 
 using service_node = understudy::node<service>;

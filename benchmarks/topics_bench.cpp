@@ -51,7 +51,7 @@ using namespace understudy::structures;
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-struct numbers : understudy::as_member<1, counters<>, 2> {};
+struct numbers : understudy::as_member<1, counters<>> {};
 struct news : understudy::as_member<2, topics<>> {};
 struct service : understudy::combined<service, numbers, news> {};
 
@@ -277,7 +277,7 @@ void deliveries(benchmark::State& state, std::size_t count) {
     one.await();
     for (int i = 0; i < 1'000; ++i)
       all.emplace_back(one.http_port)
-          .ask("GET /topics/busy HTTP/1.1\r\nHost: a\r\n\r\n", has_begun);
+          .ask("GET /topics/busy HTTP/1.1\r\nHost: localhost\r\n\r\n", has_begun);
   }
   return all;
 }

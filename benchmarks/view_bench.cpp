@@ -47,7 +47,7 @@ struct table {
 
 } // namespace view_bench
 
-UNDERSTUDY_MESSAGES(view_messages, view_bench::table::put)
+UNDERSTUDY_MESSAGES_OF(view_messages, view_bench::table::put)
 
 namespace view_bench {
 

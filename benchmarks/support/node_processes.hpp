@@ -199,6 +199,8 @@ private:
     }
     if (data_)
       one.command.insert(one.command.end(), {"--data", data_->make(one.name)});
+    else
+      one.command.emplace_back("--in-memory");
     if (nodes_.empty())
       one.command.emplace_back("--found");
     for (const auto& n : nodes_)

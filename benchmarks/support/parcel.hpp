@@ -44,7 +44,7 @@ struct parcel_counter {
 
 } // namespace benchmarks
 
-UNDERSTUDY_MESSAGES(benchmark_messages, benchmarks::parcel)
+UNDERSTUDY_MESSAGES_OF(benchmark_messages, benchmarks::parcel)
 
 namespace benchmarks {
 

@@ -48,7 +48,8 @@ struct writer_beat {};
 
 } // namespace benchmarks
 
-UNDERSTUDY_MESSAGES(parcel_store_messages, benchmarks::writer_beat, benchmarks::parcel_store::put)
+UNDERSTUDY_MESSAGES_OF(parcel_store_messages, benchmarks::writer_beat,
+                       benchmarks::parcel_store::put)
 
 namespace benchmarks {
 

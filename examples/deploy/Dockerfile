@@ -1,5 +1,5 @@
 # The image with understudy-node and nodectl. Build it in the project's root:
-#   docker build --file examples/deploy/Dockerfile --tag understudy-node --tag understudy-node:0.10.0 .
+#   docker build --file examples/deploy/Dockerfile --tag understudy-node --tag understudy-node:0.11.0 .
 ARG RELEASE=trixie
 
 FROM debian:${RELEASE} AS build

@@ -147,6 +147,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses its new {{ $labels.use }} certificate. Read its log, and correct the files before a restart."
 
+      - alert: UnderstudyTokenFileInvalid
+        expr: understudy_token_file_invalid == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses a token file of its {{ $labels.port }} port. Read its log, and correct the file."
+
       - alert: UnderstudyManySessions
         expr: max by (job) (understudy_sessions / (understudy_sessions_max > 0)) > 0.8
         for: 1m

@@ -10,7 +10,8 @@ scrape_configs:
   - job_name: understudy
     static_configs:
       - targets: [a.example:8080, b.example:8080, c.example:8080]
-    # For nodes with --http-certificate and --http-read-token-file:
+    # A copy of the nodes' metrics.token, which reads no data.
+    authorization: {credentials_file: /etc/prometheus/understudy.token}
+    # For nodes with --http-certificate:
     # scheme: https
     # tls_config: {ca_file: /etc/prometheus/understudy-authority.pem}
-    # authorization: {credentials_file: /etc/prometheus/understudy.token}

@@ -1,6 +1,10 @@
 # docs/operating/deploying.md explains how to build the image and how to update.
-# Create the key first:
-#   head -c 32 /dev/urandom > cluster.key && kubectl create secret generic store --from-file=cluster.key
+# Create the key and the tokens first:
+#   head -c 32 /dev/urandom > cluster.key
+#   for name in http metrics; do openssl rand -hex 32 > $name.token; done
+#   kubectl create secret generic store --from-file={cluster.key,http.token,metrics.token}
+# Once all pods run, start a new cluster. No pod is ready before that:
+#   kubectl exec store-0 -- nodectl --admin 127.0.0.1:9080 bootstrap
 apiVersion: v1
 kind: Service
 metadata:
@@ -74,7 +78,7 @@ spec:
             matchLabels: {app: store}
       containers:
         - name: node
-          image: understudy-node:0.10.0
+          image: understudy-node:0.11.0
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
@@ -107,7 +111,8 @@ spec:
               --seed "store-2.store.$POD_NAMESPACE.svc.cluster.local.:7000"
               --advertise "$POD_NAME.store.$POD_NAMESPACE.svc.cluster.local.:7000"
               --cluster-key /etc/understudy/cluster.key --data /var/lib/understudy
-              --http 0.0.0.0:8080 --admin 127.0.0.1:9080
+              --http 0.0.0.0:8080 --http-token-file /etc/understudy/http.token
+              --admin 127.0.0.1:9080 --admin-read-token-file /etc/understudy/metrics.token
           ports:
             - {name: nodes, containerPort: 7000}
             - {name: http, containerPort: 8080}

@@ -14,7 +14,7 @@
 
 using texts = understudy::structures::map<std::string, std::string>;
 
-struct posts : understudy::as_member<1, texts, 2> {};
+struct posts : understudy::as_member<1, texts> {};
 struct forum : understudy::combined<forum, posts> {
   using versions = understudy::service_version<1>;
 };

@@ -47,6 +47,7 @@ night_puller(understudy::part_link link) {
       [=](understudy::core_view& view) { handle(view); },
       [=](understudy::stored_through& stored) { handle(stored); },
       [=](understudy::entered_cluster& entered) { handle(entered); },
+      [=](understudy::keep_fresh& fresh) { handle(fresh); },
       [=](understudy::peer_lost& lost) { handle(lost); }};
 }
 

@@ -64,7 +64,7 @@ void start(understudy::service<shop>& here) {
 }
 
 int main(int argc, char** argv) {
-  understudy::service_options options{.node = {.found = true}};
+  understudy::service_options options{.node = {.found = true}, .in_memory = true};
   options.node.parts = {understudy::in_front_of<understudy::forwarder>(
       "tenant gate", understudy::call_gate<shop, tenant_check>{})};
   return understudy::run_service<shop>(argc, argv, start, options);

@@ -44,8 +44,13 @@ void supplier(caf::event_based_actor* self, const understudy::machine_actor<inve
 }
 #endif
 
-caf::behavior reporter(caf::event_based_actor* self) {
-  return {[](const understudy::node_event& event) { std::cout << event << '\n'; },
+caf::behavior reporter(caf::event_based_actor* self,
+                       const understudy::machine_actor<inventory>& shop) {
+  return {[self, shop](const understudy::node_event& event) {
+            std::cout << event << '\n';
+            if (event.what == understudy::node_event::kind::current_state)
+              self->spawn(supplier, shop);
+          },
           [self](const stock_changes& batch) {
             for (const auto& change : batch.changes)
               if (const auto* done = change.as<inventory::restock>())
@@ -55,24 +60,24 @@ caf::behavior reporter(caf::event_based_actor* self) {
 }
 
 int run_shop(caf::actor_system& system, const shop_config& config) {
-  const auto service
-      = understudy::service_options_from(config, {.node = {.name = "shop", .found = true}})
-            .and_then([&](const understudy::service_options& options) {
-              return understudy::start_service<inventory>(system, options);
-            });
+  const understudy::service_options defaults{.node = {.name = "shop", .found = true},
+                                             .in_memory = true};
+  const auto service = understudy::service_options_from(config, defaults)
+                           .and_then([&](const understudy::service_options& options) {
+                             return understudy::start_service<inventory>(system, options);
+                           });
   if (!service) {
     std::cerr << service.error() << '\n';
     return service.error().code == understudy::errc::stopped ? 0 : 1; // after `verify`
   }
 
   const auto node = service->node();
-  const auto reports = system.spawn(reporter);
-  node.subscribe_with_state(reports);
+  const auto reports = system.spawn(reporter, node.actor());
   node.subscribe_to_changes({}, reports);
-  const auto supplies = system.spawn(supplier, node.actor());
+  node.subscribe_with_state(reports);
 
   const caf::scoped_actor self{system};
-  self->wait_for(supplies, reports);
+  self->wait_for(reports);
   service->stop(); // a real service does this at SIGTERM
   return service->ended().get();
 }

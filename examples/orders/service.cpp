@@ -39,7 +39,7 @@ void send_mails(const std::stop_token& stop, const structures::queue_client<>& q
 int main(int argc, char** argv) {
   std::string bank = "http://127.0.0.1:8090";
   understudy::service_options options{.own = {{"bank", &bank, "URL of the payment service"}}};
-  options.admin.api = understudy::describe<shop, order>(understudy::json_form::readable);
+  options.admin.api = understudy::describe<shop, order>();
   options.admin.offers = {"place", "stock.get", "order/pay", "order/cancel", "order/get_status"};
   const auto start = [&](understudy::service<shop>& here) {
     here.host<order>({.lease = 2s}, order::bank{std::bind_front(post_charge, bank)});

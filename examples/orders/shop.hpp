@@ -19,6 +19,7 @@ namespace structures = understudy::structures;
 using namespace std::chrono_literals;
 
 using counters = structures::counters<>;
+// The last numbers replay what this service has stored before release 0.11.0. A new one has none.
 struct stock : understudy::as_member<1, counters, 2> {};
 struct placed : understudy::as_member<2, counters, 2> {}; ///< 1 for each id of an order
 struct mails : understudy::as_member<3, structures::queue<>, 3> {};

@@ -28,9 +28,9 @@ struct say {
 /// A key is the negated time of a room's last line, and its name. So the newest room comes first.
 using room_list = st::map<std::pair<std::int64_t, std::string>, std::string>;
 
-struct rooms : understudy::as_member<1, st::mailboxes, 5> {};
+struct rooms : understudy::as_member<1, st::mailboxes> {};
 struct lines : understudy::as_member<2, st::topics<say>> {};
-struct active : understudy::as_member<3, room_list, 2> {};
+struct active : understudy::as_member<3, room_list> {};
 /// This service was released without a `service_version`. A new service declares one: see
 /// docs/developing/combining.md.
 struct chat : understudy::combined<chat, rooms, lines, active> {};
@@ -56,7 +56,7 @@ UNDERSTUDY_MESSAGES_OF(chat_messages, chat, room)
 
 int main(int argc, char** argv) {
   understudy::service_options options;
-  options.admin.api = understudy::describe<chat, room>(understudy::json_form::readable);
+  options.admin.api = understudy::describe<chat, room>();
   options.admin.offers = {"room/say", "active.list", "/topics/room/*"};
   const auto start = [](understudy::service<chat>& here) {
     here.host<room>();

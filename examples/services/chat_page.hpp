@@ -8,11 +8,16 @@ inline constexpr const char* chat_page = R"html(<!doctype html>
 <html lang="en">
 <meta name="viewport" content="width=device-width">
 <title>Chat</title>
-<style>body { font: 1rem sans-serif; max-width: 40rem; margin: auto } a { margin: .5em }</style>
+<style>
+body { font: 1rem sans-serif; max-width: 40rem; margin: auto; overflow-wrap: anywhere }
+a { margin: .5em }
+#pending { font-style: italic }
+</style>
 <form><input name="room" aria-label="Room" required> <button>Enter room</button></form>
 <nav id="rooms"></nav>
 <h1 id="title"></h1>
 <ul id="lines" aria-live="polite"></ul>
+<div id="pending"></div>
 <form id="say">
   <input id="who" aria-label="Name" value="guest" size="8">
   <input id="text" aria-label="Line" required autofocus> <button>Say</button>
@@ -23,6 +28,18 @@ const $ = id => document.getElementById(id);
 const make = (tag, fields) => Object.assign(document.createElement(tag), fields);
 $('title').textContent = new URLSearchParams(location.search).get('room') || 'lobby';
 const room = encodeURIComponent($('title').textContent);
+
+$('who').value = localStorage.who ?? 'guest';
+$('who').oninput = () => localStorage.who = $('who').value;
+
+// Keeps the newest line in view, unless the reader has scrolled up.
+function atEnd(change) {
+  const page = document.documentElement;
+  const follows = page.scrollHeight - page.clientHeight - page.scrollTop < 50;
+  change();
+  if (follows) page.scrollTop = page.scrollHeight;
+}
+history.scrollRestoration = 'manual';
 
 let source, timer, after = 'oldest';
 function reopenIn(milliseconds) {
@@ -43,7 +60,7 @@ function follow() {
   advance();
   source.onmessage = event => {
     const {who, text} = JSON.parse(event.data).payload;
-    $('lines').append(make('li', {textContent: `${who}: ${text}`}));
+    atEnd(() => $('lines').append(make('li', {textContent: `${who}: ${text}`})));
     advance(event);
   };
   source.addEventListener('progress', advance);
@@ -59,30 +76,53 @@ async function post(path, fields, headers) {
     try {
       const response = await fetch(path, {method: 'POST', body: JSON.stringify(fields), headers,
                                           signal: AbortSignal.timeout(15000)});
-      if (response.status < 500) return await response.json();
+      if (response.status <= 500) return await response.json();
     } catch { /* the node has ended */ }
 }
 
-let sent = Promise.resolve(); // keeps the lines of this browser in order
+// A line is pending until a node has replied. It outlasts a reload, and its key prevents a repeat.
+const pending = JSON.parse(sessionStorage.pending ?? '[]');
+function showPending() {
+  sessionStorage.pending = JSON.stringify(pending);
+  atEnd(() => $('pending').replaceChildren(...pending.map(({line}) =>
+    make('p', {textContent: `${line.who}: ${line.text} (pending)`}))));
+}
+
+let isSending = false; // one request at a time keeps the lines in order
+async function sendPending() {
+  showPending();
+  if (isSending) return;
+  for (isSending = true; pending.length; showPending()) {
+    const {path, line, key} = pending[0];
+    const {detail} = await post(path, line, {'Idempotency-Key': key});
+    pending.shift();
+    if (!detail) continue;
+    $('note').value = detail;
+    $('text').value = [line.text, $('text').value].filter(Boolean).join(' ');
+  }
+  isSending = false;
+}
+
 $('say').onsubmit = event => {
   event.preventDefault();
-  const line = {who: $('who').value, text: $('text').value};
-  const once = {'Idempotency-Key': crypto.getRandomValues(new Uint32Array(4)).join('-')};
-  $('text').value = '';
-  sent = sent.then(() => post(`/actors/room/${room}/say`, line, once))
-             .then(response => $('note').value = response.detail ?? '');
+  pending.push({path: `/actors/room/${room}/say`,
+                line: {who: $('who').value, text: $('text').value},
+                key: crypto.getRandomValues(new Uint32Array(4)).join('-')});
+  $('text').value = $('note').value = '';
+  sendPending();
 };
 
 async function listRooms() {
   const {reply} = await post('/call/active.list?consistency=local', {limit: 20});
-  $('rooms').replaceChildren(...reply.items.map(([[, name]]) =>
-    make('a', {textContent: name, href: '?room=' + encodeURIComponent(name)})));
+  atEnd(() => $('rooms').replaceChildren(...reply.items.map(([[, name]]) =>
+    make('a', {textContent: name, href: '?room=' + encodeURIComponent(name)}))));
   setTimeout(listRooms, 2000);
 }
 
 document.onvisibilitychange = follow;
 follow();
 listRooms();
+sendPending();
 </script>
 </html>
 )html";

@@ -55,5 +55,6 @@ void start(understudy::service<shop>& here) {
 }
 
 int main(int argc, char** argv) {
-  return understudy::run_service<shop>(argc, argv, start, {.node = {.found = true}});
+  return understudy::run_service<shop>(argc, argv, start,
+                                       {.node = {.found = true}, .in_memory = true});
 }

@@ -21,6 +21,7 @@ namespace structures = understudy::structures;
 using session_map = structures::map<std::string, std::string>; // from a cookie to its user
 using job_queue = structures::queue<std::string>;
 
+// The last numbers replay what this service has stored before release 0.11.0. A new one has none.
 struct sessions : understudy::as_member<1, session_map, 2> {};
 struct limits : understudy::as_member<2, structures::limiter<>, 2> {};
 struct jobs : understudy::as_member<3, job_queue, 2> {};

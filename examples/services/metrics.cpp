@@ -55,7 +55,7 @@ void start(understudy::service<shop>& here) {
 }
 
 int main(int argc, char** argv) {
-  understudy::service_options options{.node = {.found = true}};
+  understudy::service_options options{.node = {.found = true}, .in_memory = true};
   options.admin.metrics = own_metrics;
   return understudy::run_service<shop>(argc, argv, start, options);
 }

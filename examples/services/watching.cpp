@@ -78,7 +78,7 @@ void start(understudy::service<inventory>& here) {
 }
 
 int main(int argc, char** argv) {
-  understudy::service_options options{.node = {.found = true}};
+  understudy::service_options options{.node = {.found = true}, .in_memory = true};
   options.node.on_applied = understudy::on_change<inventory>(
       [](const auto& change) { std::cout << "applied entry " << change.index << '\n'; });
   return understudy::run_service<inventory>(argc, argv, start, options);

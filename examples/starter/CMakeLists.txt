@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(guest_carts LANGUAGES CXX)
 
-find_package(understudy 0.10 REQUIRED COMPONENTS service)
+find_package(understudy 0.11 REQUIRED COMPONENTS service)
 
 add_executable(guest_service service.cpp)
 target_link_libraries(guest_service PRIVATE understudy::compiled_service)

@@ -9,7 +9,7 @@
 using namespace std::chrono_literals;
 namespace structures = understudy::structures;
 
-struct carts : understudy::as_member<1, structures::mailboxes, 5> {};
+struct carts : understudy::as_member<1, structures::mailboxes> {};
 
 struct shop : understudy::combined<shop, carts> {
   using versions = understudy::service_version<1>;

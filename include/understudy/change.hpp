@@ -10,6 +10,9 @@
 #include <understudy/machine.hpp>
 
 #include <concepts>
+#include <cstdio>
+#include <functional>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -22,41 +25,10 @@ template <has_deadlines M> struct expired {
       = {};
 };
 
-namespace detail {
-
-/// A later version of a structure has added `C`, which generalizes a command of version 1.
-/// `as_older(reply)` returns a `std::pair` of that command and its reply.
-template <class C>
-concept generalizes_older = added_to_structure<C> && requires { &C::as_older; };
-
-template <generalizes_older C>
-using older_command = decltype(C{}.as_older(typename C::reply{}).first);
-
-} // namespace detail
-
 /// A command that was applied, and its reply.
-///
-/// A visitor has no case for the commands that a structure adds later. So each of their changes
-/// converts to exactly one change of version 1, for which the visitors of all releases have a case.
 template <class C> struct applied {
   C command = {};
   typename C::reply reply = {};
-
-  /// Converts an added command to the command that it generalizes.
-  template <class Older>
-    requires std::same_as<Older, detail::older_command<C>>
-  operator applied<Older>() const {
-    static_assert(since_of<Older> == 1, "as_older must return a command of version 1");
-    auto older = command.as_older(reply);
-    return {std::move(older.first), std::move(older.second)};
-  }
-
-  /// Converts any other added command to a change without an effect.
-  template <has_deadlines M>
-    requires(detail::added_to_structure<C> && !detail::generalizes_older<C> && command_of<C, M>)
-  operator expired<M>() const {
-    return {};
-  }
 };
 
 /// Sessions have ended. `results` has one value for each call of `end_session`, unless it is
@@ -79,6 +51,13 @@ template <class M, class... Cs> auto change_kinds(commands<Cs...>) {
     return std::variant<applied<Cs>..., sessions_ended<M>>{};
   else
     return std::variant<applied<Cs>...>{};
+}
+
+inline void log_gap(log_index through) {
+  std::fprintf(stderr,
+               "understudy: on_change misses the changes up to entry %s, because the node has "
+               "loaded a snapshot\n",
+               std::to_string(through.value).c_str());
 }
 
 } // namespace detail
@@ -136,14 +115,19 @@ template <single_machine M>
   return fail(errc::undecodable, "the change needs a build with `expire` or `end_session`");
 }
 
-/// Returns a hook for `node_options::on_applied` that calls `use(change<M>)`.
+/// Returns a hook for `node_options::on_applied` that calls `use(change<M>)`. If the node loads a
+/// snapshot, `on_gap` gets the index up to which `use` misses the changes.
 template <state_machine M, std::invocable<change<M>> Use>
-[[nodiscard]] applied_hook on_change(Use use) {
-  return [use = std::move(use)](const applied_command& encoded) mutable {
-    auto typed = decode_change<M>(encoded);
-    UNDERSTUDY_ASSERT(typed, "on_change has the type of the node's state machine");
-    use(std::move(*typed));
-  };
+[[nodiscard]] applied_hook on_change(Use use,
+                                     std::function<void(log_index)> on_gap = detail::log_gap) {
+  return
+      [use = std::move(use), on_gap = std::move(on_gap)](const applied_command& encoded) mutable {
+        if (encoded.cause == change_cause::gap)
+          return on_gap(encoded.index);
+        auto typed = decode_change<M>(encoded);
+        UNDERSTUDY_ASSERT(typed, "on_change has the type of the node's state machine");
+        use(std::move(*typed));
+      };
 }
 
 } // namespace understudy

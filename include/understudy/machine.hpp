@@ -184,6 +184,12 @@ template <class... Rs> struct listed {
 
   static constexpr std::array<std::uint32_t, size> versions() { return {since_of<Rs>...}; }
 
+  /// Returns true if a structure has added the item at `position`, in `version` or before.
+  static constexpr bool is_added_until(std::size_t position, std::uint32_t version) {
+    constexpr std::array<bool, size> is_added{added_to_structure<Rs>...};
+    return position < size && is_added[position] && versions()[position] <= version;
+  }
+
   static constexpr std::uint32_t newest() { return std::max({std::uint32_t{1}, since_of<Rs>...}); }
 
   /// Returns the length of the list in `version`.
@@ -402,17 +408,23 @@ struct needed_versions {
   std::uint32_t fields = 1;
 };
 
-template <class M> [[nodiscard]] needed_versions needs_in_list(const bytes& encoded) {
+/// A command that `protocol` gives to a structure needs no version of the program.
+template <class M>
+[[nodiscard]] needed_versions needs_in_list(const bytes& encoded, std::uint32_t protocol) {
   constexpr auto all = commands_traits<M>::versions();
   const auto parts = wire::split_request(encoded.view());
   if (!parts)
     return {}; // not a command
+  if constexpr (follows_protocol<M>)
+    if (commands_traits<M>::is_added_until(parts->tag, version_by_protocol<M>(protocol)))
+      return {.fields = parts->version};
   return {parts->tag < all.size() ? all[parts->tag] : std::numeric_limits<std::uint32_t>::max(),
           parts->version};
 }
 
-template <class M> [[nodiscard]] std::uint32_t since_in_list(const bytes& encoded) {
-  const auto needs = needs_in_list<M>(encoded);
+template <class M>
+[[nodiscard]] std::uint32_t since_in_list(const bytes& encoded, std::uint32_t protocol) {
+  const auto needs = needs_in_list<M>(encoded, protocol);
   return std::max(needs.type, needs.fields);
 }
 
@@ -436,7 +448,7 @@ template <class M> struct command_checker {
 /// A caller that has encoded the command names its type `C`, and compiles no other command.
 template <class M, class C = void>
 [[nodiscard]] expected<void> check_in_list(const bytes& encoded) {
-  if (const auto needs = needs_in_list<M>(encoded);
+  if (const auto needs = needs_in_list<M>(encoded, protocol_newest);
       needs.type > newest_since<M> || needs.fields > newest_fields<M>)
     return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
   command_checker<M> check;
@@ -503,13 +515,15 @@ template <state_machine M>
                                             [](const auto& what) { return any_command<M>{what}; });
 }
 
-/// Returns the version that an encoded command and its fields need. The result is beyond all
-/// versions if this build does not know the command.
-template <state_machine M> [[nodiscard]] std::uint32_t since_in(const bytes& encoded) {
+/// Returns the version that an encoded command and its fields need in a cluster that uses
+/// `protocol`. The result is beyond all versions if no version has the command there.
+template <state_machine M>
+[[nodiscard]] std::uint32_t since_in(const bytes& encoded,
+                                     std::uint32_t protocol = protocol_newest) {
   if constexpr (combined_machine<M>)
-    return detail::combination<M>::since_in(encoded);
+    return detail::combination<M>::since_in(encoded, protocol);
   else
-    return detail::since_in_list<M>(encoded);
+    return detail::since_in_list<M>(encoded, protocol);
 }
 
 /// Succeeds if this build can decode the command and the state machine's `check` accepts it. Nodes

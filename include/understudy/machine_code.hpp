@@ -15,6 +15,7 @@
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/layout_node.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -92,21 +93,30 @@ template <class More, class Step>
   return wire::detail::encode_result(all, versions);
 }
 
-/// Returns the line for a structure that runs in the version `used`, with the step that raises it.
-[[nodiscard]] inline std::string outdated_line(const std::string& name, std::uint32_t used,
-                                               std::uint32_t known, const std::string& step) {
-  return name + " runs in version " + std::to_string(used) + ", and lacks the fixes of version "
-         + std::to_string(known) + ": " + step;
+/// Returns the description of the structure `M` with these rows.
+template <class M>
+[[nodiscard]] numbered_structure with_numbers(std::string name, std::size_t position,
+                                              std::vector<structure_number> rows) {
+  numbered_structure one{std::move(name), position, std::move(rows)};
+  if constexpr (plain_structure<M>)
+    if (commands_traits<M>::newest() > 1)
+      for (std::uint32_t version = 1; version <= version_of<M>; ++version)
+        one.command_counts.push_back(commands_traits<M>::size_in(version));
+  return one;
 }
 
-[[nodiscard]] inline std::string step_to_use(std::uint32_t version) {
-  return "call use_machine_version(" + std::to_string(version) + ") once all nodes support it";
-}
-
-template <class M> [[nodiscard]] std::vector<std::string> outdated_in(std::uint32_t version) {
-  if (!is_structure<M> || version >= version_of<M>)
+/// The version of a cluster has been that of its sole structure.
+template <class M>
+[[nodiscard]] std::vector<numbered_structure>
+structures_in([[maybe_unused]] std::uint32_t version) {
+  if constexpr (follows_protocol<M>) {
+    std::vector<structure_number> rows;
+    for (std::uint32_t one = 1; one <= std::min(version, version_of<M>); ++one)
+      rows.push_back({0, one, one});
+    return {with_numbers<M>("the structure", 1, std::move(rows))};
+  } else {
     return {};
-  return {outdated_line("the structure", version, version_of<M>, step_to_use(version_of<M>))};
+  }
 }
 
 /// Returns true if `counts[position]` covers a command of that list.
@@ -116,13 +126,20 @@ template <class M> [[nodiscard]] std::vector<std::string> outdated_in(std::uint3
   return position < counts.size() && (!parts || parts->tag < counts[position]);
 }
 
+/// Returns true if only the protocol can give `M` a command, because its `version` lacks it. All
+/// members have such a command, although their counts leave it out.
+template <class M> [[nodiscard]] bool is_by_protocol(const bytes& command, std::uint32_t version) {
+  return follows_protocol<M> && needs_in_list<M>(command, 1).type > version
+         && needs_in_list<M>(command, protocol_newest).type == 1;
+}
+
 template <class M>
 inline constexpr command_table single_commands{
     [](std::uint32_t version) {
       return std::vector<std::uint16_t>{0, commands_traits<M>::size_in(version)};
     },
-    [](const bytes& command, std::uint32_t, std::span<const std::uint16_t> counts) {
-      return is_counted(command, counts, 1);
+    [](const bytes& command, std::uint32_t version, std::span<const std::uint16_t> counts) {
+      return is_counted(command, counts, 1) || is_by_protocol<M>(command, version);
     }};
 
 /// Returns true if no `since` of `M` names a version above `newest`.
@@ -133,15 +150,70 @@ template <class M> [[nodiscard]] constexpr bool ends_at(std::uint32_t newest) {
 
 template <class M>
 [[nodiscard]] std::vector<bytes> encode_silence([[maybe_unused]] const member_silent& what,
-                                                [[maybe_unused]] std::uint32_t version) {
+                                                [[maybe_unused]] std::uint32_t version,
+                                                [[maybe_unused]] std::uint32_t protocol) {
+  if constexpr (requires { requires command_of<typename M::timed_end_command, M>; })
+    if (what.reached && since_of<typename M::timed_end_command> <= version_by_protocol<M>(protocol))
+      return {encode_command<M>(M::timed_end_command::of(what))};
   if constexpr (requires { requires command_of<typename M::silence_command, M>; })
-    if (since_of<typename M::silence_command> <= version)
+    if (since_of<typename M::silence_command>
+        <= std::max(version, version_by_protocol<M>(protocol)))
       return {what.has_ended ? encode_command<M>(M::end_command::of(what))
                              : encode_command<M>(M::silence_command::of(what))};
   return {};
 }
 
+template <class M>
+concept has_measure
+    = requires { static_cast<void (M::*)(usage_meter&) const noexcept>(&M::measure); };
+
+template <class Pointer>
+concept points_to_function = std::is_member_function_pointer_v<Pointer>
+                             || std::is_function_v<std::remove_pointer_t<Pointer>>;
+
+template <class M, class... Cs> [[nodiscard]] constexpr bool has_any_check(commands<Cs...>) {
+  return (has_check<M, Cs> || ...);
+}
+
+/// Fails to compile if `M` has a public function with the name of a hook, which would never run.
+template <class M> constexpr void explain_hooks() {
+  constexpr bool has_due = requires { requires points_to_function<decltype(&M::due)>; };
+  constexpr bool has_expire = requires { requires points_to_function<decltype(&M::expire)>; };
+  constexpr bool means_deadlines
+      = (has_due && has_expire) || requires(M m, applied_at at) { m.expire(at); } || requires(M m) {
+          { m.due() } -> std::convertible_to<std::optional<log_time>>;
+        };
+  static_assert(has_deadlines<M> || !names_deadlines<M>, "due() must be const");
+  static_assert(
+      !means_deadlines || names_deadlines<M>,
+      "deadlines need both `std::optional<log_time> due() const` and `expire(applied_at)`");
+  static_assert(
+      follows_sessions<M> || !requires { requires points_to_function<decltype(&M::end_session)>; },
+      "end_session must take (session_id, applied_at)");
+  static_assert(
+      requires(M m, std::uint32_t version) { m.use_version(version); }
+          || !requires { requires points_to_function<decltype(&M::use_version)>; },
+      "use_version must take one std::uint32_t");
+  static_assert(
+      has_any_check<M>(typename M::commands{}) || is_structure<M> || !requires {
+        requires std::is_function_v<std::remove_pointer_t<decltype(&M::check)>>;
+      }, "check must take only a const reference to a command");
+  static_assert(
+      requires(const M m) { m.freeze(); }
+          || !requires(M m) { requires !std::is_void_v<decltype(m.freeze())>; },
+      "freeze() must be const");
+  static_assert(
+      requires(const M m) {
+        requires noexcept(m.needs_ticks());
+      } || !requires(M m) { m.needs_ticks(); }, "needs_ticks() must be const and noexcept");
+  static_assert(
+      has_measure<M> || !requires(M m, usage_meter to) { m.measure(to); },
+      "measure must be `void measure(usage_meter&) const noexcept`");
+}
+
 template <class M> [[nodiscard]] machine_kind describe_kind() {
+  if constexpr (!combined_machine<M>)
+    explain_hooks<M>();
   if constexpr (combined_machine<M>)
     return combination<M>::describe_kind();
   else
@@ -157,7 +229,7 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .check = check_command<M>,
             .name_of = command_name<M>,
             .sessions_since = sessions_since_of<M>(typename M::commands{}),
-            .outdated_in = outdated_in<M>,
+            .structures = {structures_in<M>, plain_structure<M>},
             .commands = single_commands<M>,
             .common_from = common_from<M>,
             .encode_silence = encode_silence<M>};
@@ -254,7 +326,6 @@ expected<bytes> machine_code<M>::answer(const M& machine, const bytes& query,
 }
 
 template <class M> std::optional<log_time> machine_code<M>::due([[maybe_unused]] const M& machine) {
-  static_assert(has_deadlines<M> || !names_deadlines<M>, "due() must be const");
   if constexpr (has_deadlines<M>)
     return machine.due();
   else
@@ -297,7 +368,7 @@ template <class M> bool machine_code<M>::needs_ticks([[maybe_unused]] const M& m
 
 template <class M>
 void machine_code<M>::measure([[maybe_unused]] const M& machine, [[maybe_unused]] usage_meter to) {
-  if constexpr (requires { static_cast<void (M::*)(usage_meter&) const noexcept>(&M::measure); })
+  if constexpr (has_measure<M>)
     machine.measure(to);
 }
 

@@ -215,7 +215,7 @@ public:
 
   /// Restarts the idle time of a session, as a command does. With `expiry`, up to one day, the
   /// session ends after that idle time instead of `session_expiry_ms`. Fails with `session_unknown`
-  /// if it has ended, and with `version_not_in_use` before protocol version 6.
+  /// if it has ended.
   future_of<std::monostate> keep_session(session_id which, any_interval expiry = {},
                                          any_interval deadline = {}) const {
     return this->template call<std::monostate>(

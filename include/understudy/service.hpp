@@ -178,6 +178,7 @@ struct actors_options {
   service_options service = {};
   /// As `host_options::service_version`, for a service without a combined machine.
   std::uint32_t version = 0;
+  web::authorizer authorize = {}; ///< as in `admin_options`
 };
 
 namespace detail {
@@ -195,8 +196,12 @@ template <class M, class... Kinds, class... Shared>
 [[nodiscard]] int run_kinds(type_list<Kinds...>, int argc, char** argv, actors_options options,
                             Shared&... shared) {
   auto& admin = options.service.admin;
-  admin.api = describe<M, Kinds...>(json_form::readable);
+  admin.api = describe<M, Kinds...>();
+  if constexpr (!combined_machine<M>) // all such services have the name of `mailboxes`
+    options.service.node.monitor.kinds = {std::string{Kinds::kind_name}...};
   admin.offers.insert(admin.offers.end(), options.offers.begin(), options.offers.end());
+  if (options.authorize)
+    admin.authorize = std::move(options.authorize);
   const auto start = [&](service<M>& here) {
     here.template host<Kinds...>({.service_version = options.version}, std::ref(shared)...);
   };
@@ -206,8 +211,8 @@ template <class M, class... Kinds, class... Shared>
 } // namespace detail
 
 /// `run_service` for a service that consists of named actors: see `service::host`. Its state
-/// machine is `mailboxes`, or a combined machine that precedes the kinds. Its ports use
-/// `json_form::readable`. The handlers receive the `shared` objects.
+/// machine is `mailboxes`, or a combined machine that precedes the kinds. The handlers receive
+/// the `shared` objects.
 template <class... Kinds, class... Shared>
 [[nodiscard]] int run_actors(int argc, char** argv, actors_options options = {}, Shared... shared) {
   using types = detail::actors_service<Kinds...>;

@@ -11,6 +11,7 @@
 #include <understudy/machine_code.hpp>
 #include <understudy/wire/archive.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -46,6 +47,7 @@ public:
   [[nodiscard]] std::unique_ptr<machine_port> copy() const override {
     auto twin = std::make_unique<typed_machine>(machine_);
     twin->versions_ = versions_;
+    twin->by_protocol_ = by_protocol_;
     return twin;
   }
 
@@ -73,6 +75,11 @@ public:
     return code::end_sessions(machine_, ended, at, versions_);
   }
 
+  void note_restore([[maybe_unused]] const applied_at& at) override {
+    if constexpr (requires { machine_.forget_lost_history(at); })
+      machine_.forget_lost_history(at);
+  }
+
   [[nodiscard]] bool needs_ticks() const override { return code::needs_ticks(machine_); }
 
   void measure(std::vector<resource_usage>& to) const override {
@@ -94,7 +101,14 @@ public:
 
   void use_version(std::uint32_t version) override {
     versions_.used = version;
-    code::use_version(machine_, version);
+    code::use_version(machine_, std::max(version, by_protocol_));
+  }
+
+  void use_protocol(std::uint32_t protocol) override {
+    if (const auto own = detail::version_by_protocol<M>(protocol); own > by_protocol_) {
+      by_protocol_ = own;
+      code::use_version(machine_, own);
+    }
   }
 
   void save(wire::output_archive& to) const override { code::save(machine_, to, versions_); }
@@ -107,6 +121,7 @@ public:
 private:
   M machine_;
   wire::field_versions versions_{.used = 1, .known = detail::own_fields<M>};
+  std::uint32_t by_protocol_ = 0; ///< the version that the protocol gives to a structure
 };
 
 template <state_machine M> [[nodiscard]] std::unique_ptr<machine_port> make_port(M machine = {}) {

@@ -7,7 +7,6 @@
 #include <understudy/client.hpp>
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/containers/cow_set.hpp>
-#include <understudy/core/descriptor.hpp> // programs of the first release may rely on its includes
 #include <understudy/core/random.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/node.hpp>

@@ -10,6 +10,7 @@
 /// const int* apples = view->stock.find_value("apple");
 /// \endcode
 
+#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
@@ -64,19 +65,24 @@ public:
   /// if it never was. The node renews that knowledge with each heartbeat.
   [[nodiscard]] interval age(instant now = std::chrono::steady_clock::now()) const {
     const instant fresh_at = copy_->date->fresh_at;
-    return fresh_at == instant{} ? interval::max() : std::max(interval{0}, now - fresh_at);
+    return fresh_at == instant{} || copy_->date->is_wrong ? interval::max()
+                                                          : std::max(interval{0}, now - fresh_at);
   }
 
   /// Returns false once the node has a newer view. Takes no lock, so a loop can call it each time.
   [[nodiscard]] bool is_newest() const { return copy_->is_newest; }
 
   /// Runs a query in this thread. Fails with `rejected` if the state machine refuses it, and with
-  /// `machine_stopped` if it throws.
+  /// `machine_stopped` if it throws or has given wrong replies.
   template <query_of<M> Q> [[nodiscard]] expected<typename Q::reply> query(const Q& what) const {
+    if (copy_->date->is_wrong)
+      return fail(errc::machine_stopped, "the data of this node is wrong: see nodectl status");
     try {
       return detail::ask_of(*machine_, what, copy_->date->at);
     } catch (const refusal& refused) {
-      return fail(errc::rejected, refused.what());
+      failure why{errc::rejected, refused.what()};
+      detail::take_code(why);
+      return tl::unexpected{std::move(why)};
     } catch (...) {
       return fail(errc::machine_stopped, "the query threw: " + *thrown_by([] { throw; }));
     }

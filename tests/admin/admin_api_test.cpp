@@ -52,6 +52,9 @@ public:
   void journal(interval limit, taker<std::vector<understudy::journal_line>> then) override {
     then(note("journal", {}, limit).map([&](log_index) { return lines; }));
   }
+  void bootstrap(interval limit, taker<void> then) override {
+    then(note("bootstrap", {}, limit).map([](log_index) {}));
+  }
   void give_up_vote(taker<void> then) override { then(spared); }
   void leave(taker<understudy::leave_ended> then) override {
     then(note("leave", {}, 0s).map([&](log_index) { return end; }));
@@ -156,13 +159,14 @@ std::string file_in(const http_answer& stream) {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a node serves its remains in version 1, with their length") {
+TEST_CASE_FIXTURE(fixture, "a node serves its remains with an estimate of their length") {
   const auto got = ask("GET", "/admin/remains", {{"timeout", "2"}});
   CHECK(got.status == 200);
   CHECK(got.type == "application/octet-stream");
   const auto file = file_in(got);
   CHECK(file == understudy::encode_remains({.node = {1}}).text());
-  CHECK(got.header("Content-Length") == std::to_string(file.size()));
+  CHECK(file.starts_with("understudy rem 2"));
+  CHECK(got.header(estimated_length_header) == "0"); // neither a snapshot nor entries
   CHECK(node.told == "remains");
   CHECK(node.asked_limit == 2s);
   node.wanted = {errc::timed_out, "late"};
@@ -387,13 +391,10 @@ TEST_CASE_FIXTURE(fixture, "the status is that of the other API, and its routes 
 
 TEST_CASE_FIXTURE(fixture, "the status shows which members reply to the node") {
   const auto members = [&] { return json_of(ask("GET", "/admin/status")).at("members"); };
-  node.now.members.push_back({.id = old_bob});
-  node.now.members[0].protocol_version = node.now.members[1].protocol_version = 6;
   (*node.reports)[ann] = {.role = understudy::role::candidate, .problem = "knows no leader"};
   CHECK(members().at(0).at("replies") == true);
   CHECK(members().at(0).at("report").at("problem") == "knows no leader");
   CHECK(members().at(1).at("replies") == false);
-  CHECK(members().at(2).at("replies").is_null());
   node.reports = understudy::fail(errc::timed_out);
   CHECK_FALSE(members().at(1).contains("replies"));
 }
@@ -493,23 +494,19 @@ TEST_CASE_FIXTURE(fixture, "a node without a roster does not report a member as 
   CHECK(error_of(ask("POST", "/admin/pin", {{"member", "bob"}})) == "503 no_leader not_applied");
 }
 
-TEST_CASE_FIXTURE(fixture, "a backup follows the protocol in use, and an old nodectl is refused") {
+TEST_CASE_FIXTURE(fixture, "a backup is refused only to a caller that names an older protocol") {
   const auto backup = [&](std::uint32_t protocol, std::vector<name_value> headers) {
     const understudy::configuration in{.cluster = {1}, .protocol_version = protocol};
     node.backed_up.kept.entries = {
         {{1}, {1}, {}, understudy::share(std::make_shared<const understudy::configuration>(in))}};
     return ask("GET", "/admin/backup", {}, {}, std::move(headers));
   };
-  const name_value json{"content-type", "application/json"};
-  const name_value dated{"accept", std::string{remains_type_2} + ", */*"};
-  const name_value second_release{"user-agent", "cpp-httplib/0.11.4"};
-  CHECK(file_in(backup(1, {dated})).starts_with("understudy rem 1"));
-  CHECK(file_in(backup(7, {dated})).starts_with("understudy rem 2"));
-  CHECK(backup(1, {json, second_release}).status == 200);
-  CHECK(backup(6, {json, second_release}).status == 409);
-  CHECK(backup(6, {json, dated}).status == 200);
-  CHECK(backup(7, {json, dated}).status == 409);
-  CHECK(backup(7, {json, dated, {protocol_header, "7"}}).status == 200);
+  CHECK(file_in(backup(11, {})).starts_with("understudy rem 2"));
+  CHECK(backup(11, {{"content-type", "application/json"}, {"user-agent", "cpp-httplib/0.11.4"}})
+            .status
+        == 200);
+  CHECK(backup(11, {{protocol_header, "11"}}).status == 200);
+  CHECK(backup(12, {{protocol_header, "11"}}).status == 409);
 }
 
 } // namespace admin_api_test

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/config.hpp>
+#include <understudy/api/machine_type_ids.hpp>
 #include <understudy/containers/cow_map.hpp>
 
 #include <doctest/doctest.h>
@@ -60,9 +61,9 @@ struct local_only {
 
 } // namespace caf_fallback_test
 
-UNDERSTUDY_MESSAGES(caf_fallback_test, caf_fallback_test::order<true>,
-                    caf_fallback_test::label<true>, caf_fallback_test::local_only,
-                    std::optional<caf::actor>, std::vector<std::function<void()>>)
+UNDERSTUDY_MESSAGES_OF(caf_fallback_test, caf_fallback_test::order<true>,
+                       caf_fallback_test::label<true>, caf_fallback_test::local_only,
+                       std::optional<caf::actor>, std::vector<std::function<void()>>)
 
 namespace caf_fallback_test {
 

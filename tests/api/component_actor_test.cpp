@@ -106,10 +106,12 @@ TEST_CASE("a part fails without an actor, and in the simulator") {
   CHECK_THROWS_WITH(own.make({}), "the simulator cannot run an actor: use a pure component");
 }
 
-TEST_CASE("the interfaces of the built-in components keep the signatures of the release") {
-  CHECK(caf::detail::tl_size<component_actor<puller>::signatures>::value == 5);
-  CHECK(caf::detail::tl_size<component_actor<monitor>::signatures>::value == 20);
-  CHECK(caf::detail::tl_size<component_actor<forwarder>::signatures>::value == 12);
+TEST_CASE("the interface of a built-in component has each message that the component takes") {
+  using caf::detail::tl_contains;
+  CHECK(tl_contains<component_actor<puller>::signatures, handles<void, keep_fresh>>::value);
+  CHECK(tl_contains<component_actor<monitor>::signatures, handles<void, stop_announced>>::value);
+  CHECK(tl_contains<component_actor<forwarder>::signatures,
+                    handles<void, member_id, relayed_requests>>::value);
 }
 
 } // namespace component_actor_test

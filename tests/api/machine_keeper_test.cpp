@@ -4,6 +4,7 @@
 #include <understudy/actors/shell/links.hpp>
 #include <understudy/api/machine_keeper.hpp>
 #include <understudy/api/node_body.hpp>
+#include <understudy/recovery/sum_file.hpp>
 
 #include <doctest/doctest.h>
 
@@ -49,6 +50,7 @@ struct shop {
   shop() {
     auto shared = std::make_shared<node_context>(member_id{7}, local_links::new_address(28),
                                                  std::make_unique<local_links>(world.system));
+    shared->sums = std::make_shared<detail::sum_file>(member_id{7}, "");
     node_actors all{world.system, shared, {.log = [lines = log](std::string_view line) {
                       lines->emplace_back(line);
                     }}};

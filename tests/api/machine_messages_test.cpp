@@ -70,19 +70,9 @@ struct other_pointer {
 
 } // namespace machine_messages_test
 
-#if UNDERSTUDY_CAF_1
-UNDERSTUDY_MESSAGES(machine_messages_test, machine_messages_test::archive_room::put,
-                    machine_messages_test::archive_room::find,
-                    machine_messages_test::archive_room::list, (std::variant<int, std::string>),
-                    std::optional<machine_messages_test::place>,
-                    (std::map<std::string, std::optional<machine_messages_test::place>>),
-                    machine_messages_test::pointer)
-#else
-UNDERSTUDY_MESSAGES(machine_messages_test, std::map<int, machine_messages_test::place>,
-                    machine_messages_test::pointer)
-UNDERSTUDY_MESSAGES(machine_messages_test_again, (std::map<int, machine_messages_test::place>),
-                    machine_messages_test::pointer)
-#endif
+UNDERSTUDY_MESSAGES_OF(machine_messages_test, machine_messages_test::archive_room,
+                       std::map<int, machine_messages_test::place>, machine_messages_test::pointer)
+UNDERSTUDY_MESSAGES_OF(machine_messages_test_again, machine_messages_test::pointer)
 
 namespace machine_messages_test {
 

@@ -57,7 +57,8 @@ understudy_exit(metrics node 0 "| `understudy_ready` | gauge |" --metrics-help)
 understudy_exit(option node 2 "did you mean --found?" --fuond)
 understudy_exit(directory node 3 "storage_missing" --found --http 127.0.0.1:0 --data no/such)
 understudy_exit(admin node 2 "--insecure admits all peers" --found --admin 203.0.113.1:9)
-understudy_exit(port node 3 "cannot listen at 203.0.113.1:9" --found --http 203.0.113.1:9)
+understudy_exit(port node 3 "cannot listen at 203.0.113.1:9"
+  --found --in-memory --insecure --http 203.0.113.1:9)
 
 # No symbol of Boost may have its usual name, or the linker mixes it with an application's Boost.
 if(TARGET node)
@@ -77,7 +78,8 @@ if(TARGET node)
   set(scripts backup bad_requests keys operate)
   if(NOT UNDERSTUDY_SANITIZE)
     list(APPEND scripts
-      contact large recover remote_admin restore_together scripts shortages stays_away survives)
+      contact large nightly recover remote_admin restore_together scripts shortages starting
+      stays_away survives)
     foreach(case IN ITEMS reloads keeps restores)
       understudy_test(node_program.protected.${case}
         "${folder}/protected" $<TARGET_FILE:node> ${case})
@@ -95,6 +97,12 @@ if(TARGET node)
       "${folder}/${script}" $<TARGET_FILE:node> $<TARGET_FILE:nodectl>)
   endforeach()
   add_dependencies(module_node_program node nodectl)
+  foreach(system IN ITEMS ext4 xfs btrfs)
+    foreach(limit IN ITEMS size quota)
+      understudy_test(disks.${system}.${limit}
+        "${PROJECT_SOURCE_DIR}/tests/disks/fill" $<TARGET_FILE:node> ${system} ${limit})
+    endforeach()
+  endforeach()
 endif()
 
 understudy_exit(missing cluster_demo 2 "no/such/file: cannot read the file" --input no/such/file)

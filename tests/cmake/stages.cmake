@@ -20,18 +20,18 @@ understudy_stage(modules
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)
 
 understudy_stage(processes
-  deploy.* monitoring.* namespaces.* node_program.* processes.* system.*
+  deploy.* monitoring.* namespaces.* node_program.* processes.* releases.stored_data system.*
   example.cluster_demo* example.node.* named.few_threads node.layout_compilers
-  service.bad_day service.callers_service service.handlers service.repairs service.topics)
+  service.bad_day service.callers_service service.customers service.handlers service.repairs
+  service.topics)
 
-# The tests of the released order services read the data that their releases have stored. This stage
-# has the oldest and the newest one, and `released` has the others.
 understudy_stage(manual
-  compile_fail.* docs.* example.* install.first_step install.prefix install.starter system.erasing
-  compatibility.fifth_release_orders_test compatibility.eighth_release_orders_test)
+  compile_fail.* docs.* example.* install.first_step install.prefix install.starter system.erasing)
 
 understudy_stage(load node_program.scale service.overload service.ways_to_wait)
-understudy_stage(released compatibility.* odr.check system.orders_update system.ticket_shop)
+understudy_stage(disks disks.*)
+understudy_stage(released
+  compatibility.* odr.check releases.rolling_update system.orders_update system.ticket_shop)
 understudy_stage(packages install.*)
 understudy_stage(browser ui.*)
 understudy_stage(models model)
@@ -44,4 +44,5 @@ understudy_usual_time(150
   compatibility.released_core docs.commands docs.tutorial install.* node_program.quiet_watcher
   node_program.scale processes.identity service.ways_to_wait system.paused_demo system.ticket_shop
   testing.seeds ui.browser ui.chat)
-understudy_usual_time(300 install.consume_fetched install.fetched_manual model sweep)
+understudy_usual_time(300 disks.* install.consume_fetched install.fetched_manual model
+  releases.rolling_update releases.stored_data sweep)

@@ -1,10 +1,11 @@
-# Lists the final output of the current examples, and of the examples of the releases.
+# Lists the final output of the current examples, and of the examples of the previous release.
 include_guard()
 
 # understudy_example_test(<group> <program> <example>) runs a program, and expects the output of the
 # example. An example without an output here checks its own results.
 function(understudy_example_test group program example)
-  understudy_test(${group}.${program} ${program})
+  understudy_test(${group}.${program}
+    "${PROJECT_SOURCE_DIR}/tests/support/in_empty_directory" $<TARGET_FILE:${program}>)
   if(DEFINED ${example}_output)
     set_property(TEST ${group}.${program} PROPERTY PASS_REGULAR_EXPRESSION "${${example}_output}")
   endif()

@@ -183,7 +183,15 @@ using seat = with<ticket>::seat<>;
 using shop = with<ticket>::raised_shop<table>;
 } // namespace common
 
-UNDERSTUDY_MESSAGES_OF(ticket_messages, v1::shop, v2::shop, v3::shop, v4::shop, v5::shop,
+struct login {
+  static constexpr std::string_view kind_name = "login";
+  using messages = us::commands<redeem>;
+  void handle(redeem) { locked_until = std::chrono::steady_clock::now(); }
+
+  std::chrono::steady_clock::time_point locked_until;
+};
+
+UNDERSTUDY_MESSAGES_OF(ticket_messages, login, v1::shop, v2::shop, v3::shop, v4::shop, v5::shop,
                        separate::shop, common::shop, v1::seat, v2::seat, v3::seat, separate::seat,
                        common::seat, v1::coupon, swapped::coupon)
 
@@ -194,7 +202,7 @@ template <class Shop, class... Kinds> int run(int argc, char** argv) {
 
 int run_without_host(int argc, char** argv) {
   us::service_options options;
-  options.admin.api = us::describe<v1::shop, v1::seat, swapped::coupon>(us::json_form::readable);
+  options.admin.api = us::describe<v1::shop, v1::seat, swapped::coupon>();
   return us::run_service<v1::shop>(argc, argv, {}, options);
 }
 
@@ -217,6 +225,8 @@ int main(int argc, char** argv) {
       {"common", run<common::shop, common::seat>},
       {"coupons1", run_coupons<1>},
       {"coupons2", run_coupons<2>},
+      {"logins", [](int count, char** words) { return us::run_actors<login>(count, words); }},
+      {"seats", [](int count, char** words) { return us::run_actors<v1::seat>(count, words); }},
   };
   return builds.at(build_name())(argc, argv);
 }

@@ -36,7 +36,7 @@ struct estate : understudy::combined<estate, house, garage> {
 
 } // namespace combined_waiters_test
 
-UNDERSTUDY_MESSAGES(test_estate, combined_waiters_test::walk_out)
+UNDERSTUDY_MESSAGES_OF(test_estate, combined_waiters_test::walk_out)
 
 namespace combined_waiters_test {
 

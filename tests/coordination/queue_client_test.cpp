@@ -193,23 +193,16 @@ TEST_CASE_FIXTURE(office, "a job whose reply does not fit into the session takes
 struct old_jobs : as_member<1, jobs> {};
 struct old_service : combined<old_service, old_jobs> {};
 
-TEST_CASE("a queue of version 1 is logged once, and serves held jobs") {
-  std::atomic<int> lines = 0;
-  {
-    config prepared;
-    caf::actor_system system{prepared};
-    const auto count = [&](std::string_view line) {
-      lines += line.find("raises_member<2") != line.npos ? 1 : 0;
-    };
-    const auto only = spawn_node<old_service>(system, {.found = true, .log = count}).value();
-    REQUIRE(got(only.member<old_jobs>().submit(jobs::push{"mail"}, patience)));
-    const queue_client client{system, only.member<old_jobs>()};
-    CHECK(got(client.take_many({work})).error().code == errc::version_not_in_use);
-    CHECK(got(got(client.take(work)).value().put_back()));
-    CHECK(got(got(client.take(work)).value().fail("why")).error().code == errc::version_not_in_use);
-    CHECK(got(client.take(work)).value().attempts() == 2);
-  }
-  CHECK(lines == 1);
+TEST_CASE("a queue without a number has the newest commands in a new cluster") {
+  config prepared;
+  caf::actor_system system{prepared};
+  const auto only = spawn_node<old_service>(system, {.found = true, .log = {}}).value();
+  REQUIRE(got(only.member<old_jobs>().submit(jobs::push{"mail"}, patience)));
+  const queue_client client{system, only.member<old_jobs>()};
+  CHECK(got(got(client.take(work)).value().put_back()));
+  auto again = got(client.take(work)).value();
+  CHECK(again.attempts() == 1);
+  CHECK(got(again.fail("why")));
 }
 
 } // namespace queue_client_test

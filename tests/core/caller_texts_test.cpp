@@ -41,8 +41,8 @@ TEST_CASE("the error for an unknown query gets its fix once") {
   understudy::detail::explain_unknown_query(why);
   understudy::detail::explain_unknown_query(why);
   CHECK(why.detail
-        == "query: tag 3, and this version knows 3: the node that ran the query has an older "
-           "build, so update that node");
+        == "the node that ran the query has an older build, so update that node (query: tag 3, "
+           "and this version knows 3)");
 }
 
 } // namespace caller_texts_test

@@ -22,12 +22,11 @@ struct cart {
   int items = 0;
 };
 
-struct carts : understudy::adopted<structures::mailboxes, 5> {};
+struct carts : understudy::adopted<structures::mailboxes> {};
 struct news : understudy::as_member<2, structures::topics<>> {};
 
 struct shop : understudy::combined<shop, carts, news> {
-  using versions = understudy::service_version<6, understudy::one_version_from<6>,
-                                               understudy::adds_member<6, news>>;
+  using versions = understudy::service_version<2, understudy::adds_member<2, news>>;
 };
 
 UNDERSTUDY_MESSAGES_OF(shop_messages, shop, cart)

@@ -40,6 +40,32 @@ struct transfer {
   }
 };
 
+struct shelf {
+  static constexpr std::string_view kind_name = "shelf";
+  struct take {};
+  using messages = understudy::commands<take>;
+};
+
+struct order {
+  static constexpr std::string_view kind_name = "order";
+  struct buy {
+    using reply = bool;
+    std::string buyer, article;
+    int cents = 0;
+  };
+  using messages = understudy::commands<buy>;
+  using blocking = understudy::commands<buy>;
+
+  bool handle(const buy& what, const structures::named<order>& me) {
+    if (!me.request<account>(what.buyer, account::withdraw{what.cents}))
+      return false;
+    if (me.request<shelf>(what.article, shelf::take{}))
+      return true;
+    me.send<account>(what.buyer, account::deposit{what.cents});
+    return false;
+  }
+};
+
 struct device {
   static constexpr std::string_view kind_name = "device";
   struct connect {};

@@ -19,9 +19,9 @@ namespace combining {
 
 using texts = understudy::structures::map<std::string, std::string>;
 
-struct logins : understudy::as_member<1, texts, 2> {};
-struct settings : understudy::as_member<2, texts, 2> {};
-struct editors : understudy::as_member<3, understudy::structures::locks<>, 2> {};
+struct logins : understudy::as_member<1, texts> {};
+struct settings : understudy::as_member<2, texts> {};
+struct editors : understudy::as_member<3, understudy::structures::locks<>> {};
 
 namespace first {
 
@@ -109,7 +109,7 @@ struct ticket {
   using added = understudy::added_fields<2, &ticket::note>; // new
 };
 
-struct sold : understudy::as_member<1, understudy::structures::map<int, ticket>, 2> {};
+struct sold : understudy::as_member<1, understudy::structures::map<int, ticket>> {};
 
 struct shop : understudy::combined<shop, sold> {
   using versions = understudy::service_version<2>; // was 1

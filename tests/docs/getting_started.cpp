@@ -71,7 +71,7 @@ void supplier(caf::event_based_actor*, const understudy::node<inventory>&) {}
 
 int main(int argc, char** argv) {
   understudy::service_options options;
-  options.admin.api = understudy::describe<inventory>(understudy::json_form::readable);
+  options.admin.api = understudy::describe<inventory>();
   options.admin.offers = {"restock", "in_stock"}; // at the port --http
   const auto start = [](understudy::service<inventory>& here) {
     here.spawn(supplier, here.node()); // your own actor, which stops before the node leaves

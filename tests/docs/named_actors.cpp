@@ -87,7 +87,7 @@ void show_counts(const std::stop_token& stop, const structures::named_client& na
   }
 }
 
-struct mails : understudy::as_member<1, structures::queue<>, 3> {};
+struct mails : understudy::as_member<1, structures::queue<>> {};
 
 void remind_and_erase(const structures::named<cart>& me) {
   me.submit<mails>(structures::queue<>::push{"reminders", std::string{me.name()}});

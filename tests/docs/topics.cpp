@@ -42,7 +42,7 @@ void start(caf::actor_system& system, const understudy::caller<news>& node) {
   node.submit(news::publish{"sport", "1:0"}).wait();
 }
 
-struct goals : understudy::as_member<1, structures::counters<>, 2> {};
+struct goals : understudy::as_member<1, structures::counters<>> {};
 struct reports : understudy::as_member<2, news> {};
 
 struct league : understudy::combined<league, goals, reports> {

@@ -91,7 +91,6 @@ public:
   std::function<void(understudy::expected<turns>)> room;
   /// Runs once, after the next command is applied and before its reply arrives.
   std::function<void()> before_reply;
-  bool has_old_leader = false;
   int lost_reads = 0; ///< number of reads that fail with `history_lost`
   understudy::log_index asked_from;
   understudy::failure wanted;
@@ -152,8 +151,6 @@ private:
                  taker<store_reply> then) override {
     asked_limit = limit;
     asked_how = how;
-    if (has_old_leader && !std::holds_alternative<key_value::get>(what))
-      return then(understudy::fail(errc::undecodable));
     const auto ask = [&]<class Q>(const Q& q) -> store_reply {
       return understudy::detail::ask_of(member_for<Q>(), q, {{index}, stamp});
     };
@@ -703,16 +700,6 @@ TEST_CASE_FIXTURE(fixture, "a list has pages, binary keys, remaining times and i
     CHECK(says(detail_of(ask("GET", "/kv", "", {{"prefix", "a"}, bad})), bad.first));
 }
 
-TEST_CASE_FIXTURE(fixture, "an older leader serves a value without its tag, and no list") {
-  ask("PUT", "/kv/a", "1");
-  store.has_old_leader = true;
-  CHECK(ask("GET", "/kv/a").body == "1");
-  CHECK(ask("GET", "/kv/a").header("ETag").empty());
-  CHECK(ask("GET", "/kv/a", "", {}, {{"If-None-Match", R"("1")"}}).status == 200);
-  CHECK(ask("GET", "/kv/b").status == 404);
-  CHECK(error_of(ask("GET", "/kv")) == "409 version_not_in_use not_applied");
-}
-
 TEST_CASE_FIXTURE(fixture, "a read compares tags as RFC 9110 demands") {
   CHECK(ask("PUT", "/kv/a", "1").header("ETag") == R"("11")");
   const auto get = [&](std::vector<name_value> headers) {
@@ -825,10 +812,7 @@ TEST_CASE_FIXTURE(fixture, "/cas and /add set a ttl, and a read has the remainin
   CHECK(left() == "0");
 }
 
-TEST_CASE_FIXTURE(fixture, "a session gets its own expiry only from protocol version 6 on") {
-  CHECK(error_of(ask("POST", "/sessions", "", {{"ttl", "5"}}))
-        == "409 version_not_in_use not_applied");
-  store.now.protocol_version = 6;
+TEST_CASE_FIXTURE(fixture, "a session gets its own expiry") {
   const auto place = ask("POST", "/sessions", "", {{"ttl", "5"}}).header("Location");
   CHECK(store.kept == understudy::keep_session{{17}, 5s});
   CHECK(ask("PUT", place).status == 204);
@@ -936,7 +920,7 @@ TEST_CASE_FIXTURE(fixture, "jobs are added once, claimed together, and handled b
   store.stamp = {2'500ms};
   CHECK(ask("GET", "/queues", "", {{"after", "mail"}}).body
         == R"({"queues":[{"queue":"urgent","ready_age":2.5,"delayed":0,"ready":1,"claimed":0,)"
-           R"("failed":0,"waiters":0}],"more":false})"
+           R"("failed":0,"waiters":0,"paused":false}],"more":false})"
            "\n");
   CHECK(json_of(ask("POST", "/revive-all/mail")).at("jobs") == 1);
   CHECK(json_of(ask("DELETE", "/queues/mail", "", {{"state", "failed"}})).at("jobs") == 0);

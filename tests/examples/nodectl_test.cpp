@@ -451,7 +451,7 @@ TEST_CASE_FIXTURE(fixture, "save writes a node's remains, and only to a new file
   nodes.files["a:1 GET /admin/remains"] = image.text();
   CHECK(run({"save", file.c_str()}, "a:1") == exit_code::done);
   CHECK(says(out, "up to entry 8 of term 2\n"));
-  CHECK(understudy::remains_at(file).value().node == understudy::member_id{4});
+  CHECK(understudy::open_remains(file).value().node == understudy::member_id{4});
   CHECK(run({"save", file.c_str()}, "a:1") == exit_code::no);
   CHECK(says(err, "already exists"));
   CHECK(run({"save", disk.path("no/where").c_str()}, "a:1") == exit_code::no);
@@ -459,7 +459,7 @@ TEST_CASE_FIXTURE(fixture, "save writes a node's remains, and only to a new file
   nodes.files["a:1 GET /admin/remains"].pop_back();
   const auto other = disk.path("other");
   CHECK(run({"save", other.c_str()}, "a:1") == exit_code::unknown);
-  CHECK(says(err, "does not match its checksum"));
+  CHECK(says(err, "incomplete"));
   CHECK_FALSE(std::filesystem::exists(other));
   CHECK(run({"save", other.c_str()}, "b:2") == exit_code::unknown);
   CHECK(says(err, "b:2: cannot be reached"));
@@ -572,7 +572,7 @@ TEST_CASE_FIXTURE(fixture, "verify and restore name an unusable file and its fau
 TEST_CASE_FIXTURE(fixture, "a backup shows its date, and its progress only on a terminal") {
   const test_support::scratch disk;
   const auto file = disk.path("backup");
-  auto data = one_key(understudy::dated_backups_since);
+  auto data = one_key();
   const auto body = understudy::encode_command<node_program::key_value>(
       node_program::key_value::put{"large", std::string(1'000'000, 'x')});
   data.kept.entries.push_back({{3}, {1}, {}, share(understudy::command{{1}, {2}, {1}, body})});
@@ -675,24 +675,19 @@ TEST_CASE("status, plan and safe-to-stop show the zones and their remedy, only i
             .ends_with("can be stopped\nwithout it, at risk: add a node\n"));
 }
 
-TEST_CASE("the status names the last step of an update once all members are updated") {
+TEST_CASE_FIXTURE(fixture, "compare fails if two members have different digests") {
   auto status = status_of("11", "ann", "leader");
-  const auto hints
-      = [&] { return nodectl::status_table({status}).find("use-protocol 6") != std::string::npos; };
-  status["protocol_in_use"] = 1;
-  status["members"][0]["protocol_version"] = 6;
-  status["members"][1]["protocol_version"] = 5;
-  CHECK_FALSE(hints());
-  status["members"][1]["protocol_version"] = 6;
-  CHECK(hints());
-  status["protocol_in_use"] = 6;
-  CHECK_FALSE(hints());
-}
-
-TEST_CASE("the status has a line for each divergence") {
-  auto status = status_of("11", "ann", "leader");
-  status["divergences"] = {{{"id", "12"}, {"name", "bob"}, {"first", 7}, {"last", 9}}};
-  CHECK(says(nodectl::status_table({status}), "\nann differs from bob in entries 7 to 9\n"));
+  for (auto& one : status["members"])
+    one["report"] = {{"compared_at", 7}, {"state_digest", one["id"]}};
+  nodes.answers["a:1 GET /admin/status"] = {.status = 200, .body = status, .bytes = status.dump()};
+  const json begun{{"index", 7}};
+  nodes.answers["a:1 POST /admin/compare"] = {.status = 200, .body = begun, .bytes = begun.dump()};
+  const auto line = read({"--admin", "a:1", "compare"});
+  std::ostringstream text;
+  data_client service{line.options, nodes, text};
+  CHECK_THROWS_AS(nodectl::compare_states(line.options, service, text), command_end);
+  CHECK(says(text.str(), "ann has the digest 11\n"));
+  CHECK(says(text.str(), "the states differ at entry 7"));
 }
 
 TEST_CASE_FIXTURE(fixture, "finish-update takes no step while a member reports a problem") {
@@ -726,7 +721,7 @@ TEST_CASE_FIXTURE(fixture, "finish-update names a member with a slow disk, and f
 }
 
 TEST_CASE_FIXTURE(fixture, "finish-update lets an operator or a script stop at a changed rule") {
-  auto remark = understudy::detail::changed_replay({});
+  auto remark = std::string{"it differs from ann in the entries 7 to 9"};
   const auto switches = [&](std::vector<const char*> flags, std::optional<bool> answer) {
     auto status = status_of("11", "ann", "leader");
     status["ready"] = true;
@@ -740,7 +735,7 @@ TEST_CASE_FIXTURE(fixture, "finish-update lets an operator or a script stop at a
     std::ostringstream text;
     data_client service{line.options, nodes, text};
     const auto agrees = [&](const std::string& question) {
-      CHECK(question.starts_with("bob reports a changed rule"));
+      CHECK(question.starts_with("bob reports a difference"));
       return answer.value();
     };
     // The step itself fails, because no node takes it.

@@ -586,6 +586,15 @@ TEST_CASE("a query that has met a stopped state machine names the reason at its 
   CHECK(ended.result.error().detail.ends_with("apply threw: boom"));
 }
 
+TEST_CASE("a deadline's error has the refusal of one seed if the other seeds are silent") {
+  fixture s{.nodes = {a, b}};
+  s.call(1, query{});
+  seed_refused refusal{a, {errc::version_unsupported, "the peer is too old"}};
+  s.it.on(refusal, s.now, s.out);
+  s.pass(10s);
+  CHECK(s.told().at(0).result.error().detail.ends_with("refused this client: the peer is too old"));
+}
+
 TEST_CASE("a deadline's error points to the seeds until a node has replied") {
   fixture s;
   const auto names_seeds = [&](std::uint64_t id, request_body body) {

@@ -99,7 +99,7 @@ TEST_CASE("a session that is being opened for nobody any more keeps no node from
   fixture s{.life = node_life::resumed};
   s.follows(a);
   s.call(1, command{}, 1s);
-  CHECK(std::holds_alternative<open_session>(s.forwarded(a).body));
+  CHECK(s.forwarded(a).body == request_body{resume_session{{4}}});
   s.notice(drain_calls{});
   CHECK(s.told<calls_drained>().empty());
   s.pass(1s);

@@ -162,8 +162,8 @@ std::map<errc, int> run(std::uint64_t seed, bool with_eviction, reconcile_counte
   cluster.run_for(5s); // all delayed messages arrive
 
   const auto before = all.check();
-  for (int i = 0; i < 50; ++i)
-    all.call(i % 2 == 0 ? any_node() : member_id{100}, 1s);
+  for (int i = 0; i < 50; ++i) // a line judges a short deadline by the pace of the rough time
+    all.call(i % 2 == 0 ? any_node() : member_id{100}, 1min);
   cluster.run_for(2s);
   auto count = all.check();
   CHECK_MESSAGE(count[errc::none] == before.at(errc::none) + 50,

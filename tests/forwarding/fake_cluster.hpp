@@ -35,7 +35,10 @@ public:
   expected<bytes> apply(log_index index, const payload& what) {
     if (const auto* c = std::get_if<command>(&what))
       return apply_command(*c, index);
-    if (std::holds_alternative<open_session>(what)) {
+    const auto* resumed = std::get_if<resume_session>(&what);
+    if (resumed && resumed->successor)
+      return resume(*resumed);
+    if (resumed || std::holds_alternative<open_session>(what)) {
       sessions_[index.value].portable = true;
       return bytes{};
     }
@@ -50,7 +53,7 @@ public:
         s.open = s.open && !s.portable;
     if (const auto* next = std::get_if<configuration_ptr>(&what))
       for (auto& [id, s] : sessions_)
-        s.open = s.open && (s.portable || find(**next, member_id{id}));
+        s.open = s.open && (s.portable || find(**next, s.owner));
     return bytes{};
   }
 
@@ -61,7 +64,7 @@ public:
     return found == indexes_.end() ? log_index{} : found->second;
   }
 
-  void open_node_session(session_id id) { sessions_[id.value]; }
+  void open_node_session(session_id id) { sessions_[id.value].owner = {id.value}; }
   [[nodiscard]] int times(const std::string& what) const {
     const auto found = times_.find(what);
     return found == times_.end() ? 0 : found->second;
@@ -71,9 +74,19 @@ private:
   struct session {
     bool open = true;
     bool portable = false;
+    member_id owner = {}; ///< unless it is portable
     request_number below = {};
     std::map<request_number, std::optional<std::string>> replies = {}; ///< none: used up
   };
+
+  expected<bytes> resume(const resume_session& asked) {
+    auto& s = sessions_.at(asked.successor.value);
+    if (!s.open)
+      return fail(errc::session_unknown);
+    s.portable = false;
+    s.owner = {asked.session.value};
+    return bytes{};
+  }
 
   expected<bytes> apply_command(const command& c, log_index index) {
     const auto found = sessions_.find(c.session.value);

@@ -15,6 +15,18 @@ using fixture = forwarder_fixture;
 
 static_assert(component<forwarder>);
 
+namespace {
+
+/// Returns the session of the first command in `sent`.
+session_id session_of_command(const std::vector<requests>& sent) {
+  for (const auto& one : sent.at(0).batch)
+    if (const auto* written = std::get_if<command>(&one.body))
+      return written->session;
+  return {};
+}
+
+} // namespace
+
 TEST_CASE("S7: a leader puts its own callers' commands through the log, in the node's session") {
   fixture s;
   s.leads();
@@ -318,9 +330,9 @@ TEST_CASE("a node that restarted under its old id opens a session of its own") {
   s.follows(a);
   s.call(1, command{});
   const auto opening = s.forwarded(a);
-  CHECK(std::holds_alternative<open_session>(opening.body));
+  CHECK(opening.body == request_body{resume_session{{4}}});
   s.answer_from(a, opening.id, reply{.index = {90}});
-  CHECK(std::get<command>(s.forwarded(a).body).session == session_id{90});
+  CHECK(session_of_command(s.sent<requests>(a)) == session_id{90});
 }
 
 TEST_CASE("a node that was removed takes no commands of its own any more, but still passes on") {
@@ -428,9 +440,8 @@ TEST_CASE("a node that restarted and is evicted keeps the session that it opened
   s.follows(a);
   s.call(1, command{});
   s.answer_from(a, s.forwarded(a).id, reply{.index = {90}});
-  s.forwarded(a);
   s.view({.term = {4}, .leader = b, .committed = placed(8, {{.id = b}}, {}, {b})});
-  CHECK(std::get<command>(s.forwarded(b).body).session == session_id{90});
+  CHECK(session_of_command(s.sent<requests>(b)) == session_id{90});
 }
 
 TEST_CASE("a leader serves a node that is not in the roster: it may settle what it left open") {
@@ -445,7 +456,7 @@ TEST_CASE("a node whose session the cluster has closed opens one, though it has 
   s.follows(a);
   s.call(1, command{});
   s.answer_from(a, s.forwarded(a).id, fail(errc::session_unknown));
-  CHECK(std::holds_alternative<open_session>(s.forwarded(a).body));
+  CHECK(s.forwarded(a).body == request_body{resume_session{{4}}});
 }
 
 TEST_CASE("calls held during a leadership transfer go to the new leader immediately") {
@@ -557,8 +568,9 @@ TEST_CASE("a command that is too large is refused before it is proposed or sent"
 }
 
 TEST_CASE("U4: a leader refuses what came with a newer version than is used, once it knows") {
-  fixture s{.options
-            = {.since_of = [](const bytes& body) { return body == bytes{"new"} ? 2u : 1u; }}};
+  fixture s{.options = {.since_of = [](const bytes& body, std::uint32_t) {
+              return body == bytes{"new"} ? 2u : 1u;
+            }}};
   const auto leads = [&](std::uint64_t term, std::uint32_t version, bool term_committed) {
     auto used = placed(5 + version, {{.id = self, .entered = {4}}});
     auto content = *used.content;
@@ -669,7 +681,7 @@ TEST_CASE("a linearizable query at the leader waits for its proof, and for the r
 TEST_CASE("a linearizable query whose leader cannot prove that it leads goes elsewhere") {
   fixture s;
   s.leads();
-  s.call(1, query{});
+  s.call(1, query{.at_least = detail::only_at_leader});
   const auto reads = s.told<read_request>();
   SUBCASE("it says so") {
     s.notice(read_ready{.ask = reads.at(0).ask, .code = errc::not_leader});
@@ -760,7 +772,7 @@ TEST_CASE("a relay refuses the calls of strangers, and those in the session of a
   s.view({.term = {3},
           .leader = a,
           .committed = placed(9, {{.id = self, .entered = {4}},
-                                  {.id = a, .entered = {1}, .protocol_version = relays_since},
+                                  {.id = a, .entered = {1}},
                                   {.id = b, .entered = {7}}})});
   const auto relay = [&](member_id from, std::uint64_t id, std::uint64_t session) {
     relayed_requests batch{.batch = {{{id}, command{.session = {session}, .number = {1}}, 1s}}};
@@ -846,16 +858,9 @@ TEST_CASE("a node without a roster does not call a command too large for its clu
   CHECK(code_of(s.answer_to(1)) == errc::no_leader);
 }
 
-TEST_CASE("a restarted node replaces its session once the cluster uses protocol version 6") {
+TEST_CASE("a restarted node replaces its session") {
   fixture s{.life = node_life::resumed};
   s.follows(a);
-  s.request_from(b, from_client({{{1}, resume_session{{2}, {80}}, 1s}}));
-  CHECK(code_of(s.sent<answers>(b).at(0).batch.at(0).result) == errc::busy);
-  CHECK(s.silent());
-
-  auto updated = *placed(6, {{.id = self, .entered = {4}}}).content;
-  updated.protocol_version = 6;
-  s.view({.term = {3}, .leader = a, .committed = {{6}, std::make_shared<configuration>(updated)}});
   s.answer_from(a, s.forwarded(a).id, fail(errc::too_many_sessions));
   CHECK(s.silent());
   s.pass(1s);
@@ -869,18 +874,24 @@ TEST_CASE("a restarted node replaces its session once the cluster uses protocol 
   CHECK(s.silent());
 }
 
-TEST_CASE("keep_session leaves a node only once the cluster uses protocol version 6") {
+TEST_CASE("a follower sends no write before the raise of old data is committed") {
   fixture s;
+  auto old = *placed(6, {{.id = self, .entered = {4}}}).content;
+  old.protocol_version = protocol_oldest - 1;
+  const auto raised = placed(7, old.members);
+  s.view({.term = {3},
+          .leader = a,
+          .committed = {{6}, std::make_shared<configuration>(old)},
+          .newest = raised});
   const keep_session keeping{{80}, 5s};
-  auto roster = *placed(6, {{.id = self, .entered = {4}}}).content;
-  s.view({.term = {3}, .leader = a, .committed = {{6}, std::make_shared<configuration>(roster)}});
-  s.call(1, keeping);
-  CHECK(code_of(s.answer_to(1)) == errc::version_not_in_use);
+  s.request_from(b, from_client({{{1}, keeping, 1s}}));
+  CHECK(s.sent<answers>(b).at(0).batch.at(0).result.error() == awaited_raise(old));
+  s.call(2, keeping);
+  s.pass(1s);
   CHECK(s.silent());
 
-  roster.protocol_version = 6;
-  s.view({.term = {3}, .leader = a, .committed = {{7}, std::make_shared<configuration>(roster)}});
-  s.call(2, keeping);
+  s.view({.term = {3}, .leader = a, .committed = raised, .newest = raised});
+  s.pass(100ms);
   CHECK(s.forwarded(a).body == request_body{keeping});
 }
 

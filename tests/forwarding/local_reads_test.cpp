@@ -17,11 +17,9 @@ namespace {
 struct fixture : forwarder_fixture {
   fixture() { view(following()); }
 
-  static core_view following(std::uint32_t leader_knows = protocol_newest) {
+  static core_view following() {
     member own{.id = self, .entered = {4}};
     member leader{.id = a, .entered = {1}};
-    own.protocol_version = protocol_newest;
-    leader.protocol_version = leader_knows;
     return {.term = {3}, .leader = a, .committed = placed(5, {leader, own})};
   }
 
@@ -68,9 +66,6 @@ TEST_CASE_FIXTURE(fixture, "a distant leader gets the next request before it has
 TEST_CASE_FIXTURE(fixture, "S7: the leader runs a query on request, and if this node is unsuited") {
   SUBCASE("on request") {
     asked.at_least = detail::only_at_leader;
-  }
-  SUBCASE("an older leader") {
-    view(following(read_indexes_since - 1));
   }
   SUBCASE("a divergence") {
     notice(digests_compared{.peer = a, .difference = divergence{}});

@@ -168,7 +168,7 @@ TEST_CASE("a session that the node opens for itself is not counted among its cal
   s.follows({});
   s.call(1, command{});
   s.takes_seat(b);
-  CHECK(std::holds_alternative<open_session>(s.forwarded(b).body));
+  CHECK(detail::opens_session(s.forwarded(b).body));
   CHECK(s.it.reconciled().taken == 1);
 }
 

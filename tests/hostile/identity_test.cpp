@@ -112,6 +112,10 @@ TEST_CASE("T7: another version, or another cluster, is refused with the reason")
   newer.protocol_min = protocol::version_max + 1;
   newer.protocol_max = protocol::version_max + 9;
   CHECK(has(guest{node.port(), newer}.last_word(), "version_unsupported"));
+  auto older = hello_of(peer_role::node, 5);
+  older.protocol_min = 1;
+  older.protocol_max = protocol::version_min - 1;
+  CHECK(has(guest{node.port(), older}.last_word(), release_of_oldest_protocol));
   const victim second{{}, &node, "b"}; // a node alone would stop for another cluster
   while (node.status().at("members").size() != 2)
     REQUIRE(node.process().is_running());

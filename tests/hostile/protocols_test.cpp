@@ -70,7 +70,7 @@ TEST_CASE("T12: a TLS port immediately closes a connection that does not use TLS
   const tls_files own{{.names = {"a"}}};
   victim node{own.options()};
   for (const auto& what :
-       {std::string{"GET /status HTTP/1.1\r\nHost: a\r\n\r\n"}, std::string(2'000, '\0')}) {
+       {std::string{"GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n"}, std::string(2'000, '\0')}) {
     stranger one{node.port()};
     one.say(what);
     const auto answer = one.hear_all();

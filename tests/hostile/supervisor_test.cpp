@@ -53,7 +53,8 @@ TEST_CASE("health checks are answered while callers hold every connection and no
   std::list<stranger> callers;
   for (int i = 0; i < 40; ++i)
     callers.emplace_back(first.http())
-        .say("PUT /kv/a?timeout=60 HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: "
+        .say("PUT /kv/a?timeout=60 HTTP/1.1\r\nHost: localhost\r\nConnection: "
+             "close\r\nContent-Length: "
              "1\r\n\r\nx");
   for (const auto* path : {"GET /livez", "GET /metrics", "GET /livez"}) {
     const auto begun = stranger::clock::now();
@@ -78,13 +79,14 @@ TEST_CASE("a node whose log nobody reads takes writes, counts what it drops, and
     ;
   const auto http = test_support::free_port();
   test_support::child_process node{{"/bin/sh", "-c", R"(exec "$@" 2>"$0")", pipe,
-                                    UNDERSTUDY_NODE_PROGRAM, "--found", "--drain", "0", "--http",
-                                    "127.0.0.1:" + std::to_string(http)}};
+                                    UNDERSTUDY_NODE_PROGRAM, "--found", "--in-memory", "--drain",
+                                    "0", "--http", "127.0.0.1:" + std::to_string(http)}};
   while (!understudy::dial("127.0.0.1", http, patience).socket)
     REQUIRE(node.is_running());
   const auto ask = [&](const std::string& what) {
     stranger caller{http};
-    caller.say(what + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
+    caller.say(what
+               + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
     return caller.hear_all();
   };
   while (!has(ask("GET /readyz"), " 200 "))

@@ -8,6 +8,7 @@
 #include <support/http_answers.hpp>
 #include <support/scratch.hpp>
 
+#include <filesystem>
 #include <string>
 #include <utility>
 #include <vector>
@@ -72,9 +73,9 @@ TEST_CASE_FIXTURE(fixture, "a wrong token does not rule out an earlier attempt o
 }
 
 TEST_CASE_FIXTURE(fixture, "only health checks and the admin port's page need no token") {
-  for (const std::string path : {"/livez", "/readyz", "/ui"}) {
+  for (const std::string path : {"/livez", "/readyz", "/ui", "/ui/"}) {
     CHECK(status(admin, {}, path) == 200);
-    CHECK(status(http, {}, path, "HEAD") == (path == "/ui" ? 401 : 200));
+    CHECK(status(http, {}, path, "HEAD") == (path.starts_with("/ui") ? 401 : 200));
     CHECK(status(http, {}, path, "POST") == 401);
   }
   for (const std::string path : {"/ui/", "/ui/events", "/metrics", "/livez/../kv/a"})
@@ -88,7 +89,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(status(admin, {{"Origin", own}}, "/ui") == 401);
   for (const std::string other : {"", "null", "http://a.example:9080", "https://a.example:90801"}) {
     CHECK_MESSAGE(status(admin, {{"origin", other}, bearer}) == 400, other);
-    CHECK(status(http, {{"origin", other}, bearer}) == 200);
+    CHECK(status(http, {{"origin", other}, bearer}) == 403);
   }
 }
 
@@ -97,6 +98,24 @@ TEST_CASE("an admin port without a token admits programs, and refuses every Orig
   const port_guard admin{none, {{own, is_open_to_readers}}};
   CHECK(status(admin, {}) == 200);
   CHECK(status(admin, {{"Origin", own}, bearer}) == 400);
+}
+
+TEST_CASE("without a token, another user at the admin port has the rights of a reader") {
+  const port_secrets none{port_options{}};
+  const port_guard admin{none, {{own, is_open_to_readers}}};
+  for (const auto& row : admin_table()) {
+    const http_request asked{.method = row.method, .path = row.path(), .is_of_other_user = true};
+    CHECK_MESSAGE(admin.own_answer(asked).has_value() != row.for_readers, row.path());
+    CHECK(admin.own_answer(asked, true));
+  }
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a token in both files gains no right when the file of readers is lost") {
+  set_token("reads-" + token);
+  std::filesystem::remove(place.path("readers"));
+  CHECK_FALSE(secrets.load());
+  CHECK(status(http, {reader}, "/kv/a", "PUT") == 403);
 }
 
 TEST_CASE_FIXTURE(fixture, "a stream ends when its token is replaced") {

@@ -13,7 +13,7 @@ namespace port_secrets_test {
 
 using understudy::web::access_right;
 
-TEST_CASE("a port renews its certificate and its token independently, and keeps valid ones") {
+TEST_CASE("a port renews its certificate and its token independently") {
   const test_support::scratch place;
   const test_support::authority signer;
   understudy::web::port_secrets secrets{
@@ -38,7 +38,8 @@ TEST_CASE("a port renews its certificate and its token independently, and keeps 
   CHECK(load({.names = {"new"}}, "").starts_with("the token file"));
   CHECK(secrets.certificate()->names().at(0) == "new");
   CHECK_FALSE(secrets.renewal_is_refused());
-  CHECK(secrets.right_of(second) == access_right::full);
+  CHECK(secrets.right_of(second) == access_right::none);
+  CHECK(secrets.has_invalid_tokens());
 
   const auto both = load({.extended_key_usage = "clientAuth"}, "");
   CHECK(both.starts_with("the token file"));

@@ -42,7 +42,7 @@ TEST_CASE("a token is read without the white space and the marks that editors ad
 
 TEST_CASE("each line that is not blank has one token") {
   CHECK(read(token + "1 \r\n\r\n\t" + token + "2\r\n") == token + "1," + token + "2");
-  CHECK(read('#' + token + '\n') == '#' + token);
+  CHECK(read('#' + token + '\n').starts_with("begins with #"));
 }
 
 TEST_CASE("an invalid token file is refused with the reason and without its content") {

@@ -14,11 +14,11 @@ using understudy::web::detail::valid_answer;
 
 const auto endless = [](const part_taker& take) { take("part"); };
 
-TEST_CASE("a response that cannot be sent becomes an error with the cause") {
+TEST_CASE("a response that cannot be sent becomes an error, with the cause for the log") {
   const auto check = [](const http_answer& made, const char* cause) {
     const auto sent = valid_answer(made);
     CHECK(sent.status == 500);
-    CHECK_MESSAGE(sent.body.find(cause) != std::string::npos, sent.body);
+    CHECK_MESSAGE(sent.private_detail.find(cause) != std::string::npos, sent.private_detail);
   };
   for (const auto& value : {"a\r\nNote: b"s, "a\n"s, "\r"s, "a\0b"s, "\x7f"s}) {
     check({.headers = {{"Location", value}}}, "the header Location");

@@ -30,8 +30,7 @@ if(CONSUME STREQUAL "pure")
   add_executable(consumer pure.cpp)
   target_link_libraries(consumer PRIVATE understudy::pure)
 elseif(CONSUME STREQUAL "compiled") # the docs quote this case
-  add_executable(service
-    "${UNDERSTUDY_SOURCE}/tests/compatibility/first_release/smallest_cluster.cpp")
+  add_executable(service "${UNDERSTUDY_SOURCE}/examples/nodes/smallest_cluster.cpp")
   set_target_properties(service PROPERTIES OUTPUT_NAME consumer)
   find_package(understudy REQUIRED)
   target_link_libraries(service PRIVATE understudy::compiled)

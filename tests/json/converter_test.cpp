@@ -170,7 +170,9 @@ TEST_CASE("JSON can leave out the fields of a later version, but never a value t
   CHECK(shown({"a"}, 2, {.after = 1}) == older);
   CHECK(shown({"a"}, 2, {.after = 2}) == newer);
   CHECK(shown({"a", 1, "\xff"}, 2, {.after = 1}).ends_with(R"("note_base64":"/w=="})"));
-  CHECK(understudy::encode_json(std::vector<line>{{"a"}}, understudy::json_form::readable, 1)
+  const std::vector<line> lines{{"a"}};
+  CHECK(understudy::encode_json(lines, 1) == R"([{"sku":"a","count":1}])");
+  CHECK(understudy::encode_json(lines, understudy::json_form::readable, 1)
         == R"([{"sku":"a","count":1}])");
 }
 

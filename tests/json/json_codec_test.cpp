@@ -19,8 +19,7 @@ namespace json_codec_test {
 using namespace cereal_forms;
 using understudy::decode_json;
 using understudy::encode_json;
-using understudy::detail::description_in;
-using enum understudy::json_form;
+using understudy::detail::json_description;
 namespace wire = understudy::wire;
 
 template <class T> std::string refusal_of(const std::string& text) {
@@ -28,32 +27,31 @@ template <class T> std::string refusal_of(const std::string& text) {
   return made ? "accepted" : made.error().detail;
 }
 
-/// `released` is the JSON of release 0.5.0.
-template <class T>
-void check_forms(const T& value, const std::string& released, const std::string& named) {
-  CHECK(encode_json(value, compatible).value() == released);
-  CHECK(encode_json(value).value() == named);
-  for (const auto shown : {compatible, readable})
-    for (const auto& text : {released, named})
-      CHECK(wire::encode(decode_json<T>(text, shown).value()) == wire::encode(value));
+template <class T> void check_json(const T& value, const std::string& text) {
+  CHECK(encode_json(value).value() == text);
+  CHECK(wire::encode(decode_json<T>(text).value()) == wire::encode(value));
 }
 
-TEST_CASE("a reply keeps its released form by default, and a body may have either form") {
-  check_forms(id<int>{7}, R"("BwAAAA==")", "7");
-  check_forms(std::variant<int, id<int>>{id<int>{7}}, R"({"id":"BwAAAA=="})", R"({"id":7})");
-  check_forms(std::vector{point{3}}, R"(["AwAAAA=="])", R"([{"x":3}])");
-  check_forms(trader{{"ann"}, 2}, R"({"0":"ann","desk":2})", R"({"name":"ann","desk":2})");
-  check_forms(guest{{"a"}, 2}, R"("AgAAAAFh")", R"({"room":2,"name":"a"})");
-  check_forms(sale{"\xff", money{5}}, R"({"0_base64":"/w==","1":{"cents":5},"2":{"cents":0}})",
-              R"({"article_base64":"/w==","price":{"cents":5},"tax":{"cents":0}})");
-  CHECK(refusal_of<sale>(R"({"0":"a","article":"b"})") == "the body has the field 'article' twice");
+TEST_CASE("JSON has the names and the values of a type in each form of cereal") {
+  check_json(id<int>{7}, "7");
+  check_json(id<std::string>{"AmFi"}, R"("AmFi")");
+  check_json(std::variant<int, id<int>>{id<int>{7}}, R"({"id":7})");
+  check_json(std::vector{point{3}}, R"([{"x":3}])");
+  check_json(trader{{"ann"}, 2}, R"({"name":"ann","desk":2})");
+  check_json(guest{{"a"}, 2}, R"({"room":2,"name":"a"})");
+  check_json(sale{"\xff", money{5}},
+             R"({"article_base64":"/w==","price":{"cents":5},"tax":{"cents":0}})");
 }
 
-TEST_CASE("an id that is a text has one form at a time, because it can look like base64") {
-  using login = id<std::string>;
-  CHECK(decode_json<login>(R"("AmFi")").value().value == "AmFi");
-  CHECK(decode_json<login>(R"("AmFi")", compatible).value().value == "ab");
-  CHECK(decode_json<login>(R"("ann")", compatible).error().detail.ends_with("json_form::readable"));
+TEST_CASE("a position or base64 does not stand for a known name or value") {
+  CHECK(refusal_of<sale>(R"({"0":"a"})").starts_with("'0' is an unknown field"));
+  CHECK(refusal_of<id<int>>(R"("BwAAAA==")").starts_with("the body must be an integer"));
+}
+
+TEST_CASE("the argument json_form::readable changes nothing") {
+  constexpr auto readable = understudy::json_form::readable;
+  CHECK(encode_json(id<int>{7}, readable).value() == "7");
+  CHECK(decode_json<id<int>>("7", readable).value().value == 7);
 }
 
 struct owned {
@@ -76,16 +74,15 @@ struct kiosk : owned {
   template <class Archive> void serialize(Archive& archive) { owned::serialize(archive); }
 };
 
-TEST_CASE("each base keeps its names, and a position that has moved is refused") {
+TEST_CASE("each base keeps its names") {
   CHECK(encode_json(stall{}).value() == R"({"owner":{"name":"","desk":0},"year":0,"x":0})");
-  CHECK(encode_json(kiosk{}, compatible).value() == R"({"0":"","desk":0,"2":0})");
-  CHECK(refusal_of<kiosk>(R"({"1":5})").starts_with("'1' is an unknown field"));
+  CHECK(encode_json(kiosk{}).value() == R"({"owner":{"name":"","desk":0},"year":0})");
 }
 
 TEST_CASE("an enum with save_minimal arrives as it was named") {
-  check_forms(side::buy, R"("buy")", R"("buy")");
-  check_forms(tier::gold, R"("gold")", R"("gold")");
-  check_forms(tier::secret, R"("S")", R"("S")");
+  check_json(side::buy, R"("buy")");
+  check_json(tier::gold, R"("gold")");
+  check_json(tier::secret, R"("S")");
   CHECK(decode_json<side>("1").value() == side::buy);
   CHECK(refusal_of<side>("0").starts_with("the body must be one of buy, sell"));
   CHECK(refusal_of<side>(R"("count")").starts_with("the body must be a value that its enum can"));
@@ -148,12 +145,19 @@ TEST_CASE("a type is opaque if cereal calls a function that the description has 
   CHECK(encode_json(moment{std::chrono::seconds{1}}).value() == R"("AQAAAAAAAAA=")");
 }
 
+class till {
+public:
+  template <class Archive> void serialize(Archive& archive) { archive(cents_); }
+
+private:
+  int cents_ = 0;
+};
+
 TEST_CASE("the parts without names or values are listed with their paths") {
   using understudy::web::detail::obscure_parts;
-  CHECK(obscure_parts(description_in<owned>(compatible), "body")
-        == "body.owner.0 has no name without json_form::readable");
-  CHECK(obscure_parts(description_in<owned>(readable), "body").empty());
-  CHECK(obscure_parts(description_in<vault>(readable), "reply") == "reply is opaque");
+  CHECK(obscure_parts(json_description<till>(), "body") == "body.0 has no name");
+  CHECK(obscure_parts(json_description<owned>(), "body").empty());
+  CHECK(obscure_parts(json_description<vault>(), "reply") == "reply is opaque");
 }
 
 int drawn = 0;
@@ -185,7 +189,7 @@ TEST_CASE("each object takes its missing fields from one fresh value") {
 
 TEST_CASE("a body is repeatable if it has each field whose initial value varies") {
   const auto checked = [](const char* text) {
-    return understudy::web::detail::bytes_from_json(description_in<booking>(readable), text)
+    return understudy::web::detail::bytes_from_json(json_description<booking>(), text)
         .value()
         .check_repeatable();
   };

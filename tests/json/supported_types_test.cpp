@@ -86,7 +86,7 @@ TEST_CASE("each supported type passes a command, a snapshot, JSON and check_comp
         R"("either":{"person":{"name":"ann"}},"result":{"value":9},)"
         R"("structs":[{"cents":10},{"x":11},{"room":12,"name":"bo"}],"minimal":"cy",)"
         R"("opaque":["AA==","AACAPwAAAAA="]})";
-  const auto all = us::web::detail::catalog::of(us::describe<shelf>(us::json_form::readable));
+  const auto all = us::web::detail::catalog::of(us::describe<shelf>());
   const auto command = all.value().find("rows").value().encode(json).value().data;
   CHECK(command == us::encode_command<shelf>(sample));
 

@@ -34,12 +34,15 @@ entry at(std::uint64_t index, std::uint64_t term, std::string_view data = "x") {
   return {log_index{index}, term_number{term}, {}, share(command{{1}, {index}, {}, bytes{data}})};
 }
 
+/// The options of a puller that asks for one reply at a time.
+const puller_options one_reply{.window_bytes = 1};
+
 /// A puller whose raft core and sources the test simulates.
 struct fixture {
-  puller_options options;
+  puller_options options = {};
   puller it{self, options};
   instant now{100s};
-  outbox out;
+  outbox out = {};
 
   void view(core_view v) {
     if (v.leader_heard == instant{})
@@ -96,14 +99,11 @@ struct fixture {
   }
 };
 
-/// A puller that lags by 100 entries, and has received entry 1 from a source of version `protocol`.
+/// A puller that lags by 100 entries, and has received entry 1.
 struct lagging : fixture {
-  explicit lagging(std::uint32_t protocol = protocol_newest) {
-    const configuration members{.cluster = cluster,
-                                .members = {{.id = a},
-                                            {.id = b, .protocol_version = protocol},
-                                            {.id = self, .protocol_version = protocol_newest}},
-                                .voters = {a, b}};
+  lagging() {
+    const configuration members{
+        .cluster = cluster, .members = {{.id = a}, {.id = b}, {.id = self}}, .voters = {a, b}};
     view({.term = {3}, .leader = a, .newest = {{9}, std::make_shared<configuration>(members)}});
     ask = ask_in(question()).ask;
     send(1);
@@ -126,7 +126,7 @@ struct lagging : fixture {
 } // namespace
 
 TEST_CASE("S2: a listener pulls from a follower, stores, and asks on from there") {
-  fixture s;
+  fixture s{.options = one_reply};
   s.listens({a, b}, a);
   const auto first = s.question();
   CHECK(first.to == b);
@@ -371,7 +371,7 @@ TEST_CASE(
 }
 
 TEST_CASE("N9: a source that is silent too long is left, and the next one is asked for less") {
-  fixture s;
+  fixture s{.options = one_reply};
   s.listens({a, b, c}, a);
   const auto first = s.question();
   CHECK(s.ask_in(first).bytes_max == s.options.bytes_max);
@@ -442,7 +442,7 @@ TEST_CASE("a divergence is told to the core, and another source is asked") {
 }
 
 TEST_CASE("a snapshot is pulled chunk by chunk, and resumed from another source") {
-  fixture s;
+  fixture s{.options = one_reply};
   s.listens({a, b, c}, a);
   const auto first = s.question();
   const snapshot_key key{{{20}, {2}}, 99};
@@ -490,7 +490,7 @@ TEST_CASE("a voter that a change is about to vote out pulls at once") {
 TEST_CASE("a node that pulls no more is not behind, whatever a source told it before") {
   for (const bool leads : {false, true}) {
     CAPTURE(leads);
-    fixture s;
+    fixture s{.options = one_reply};
     s.listens({a, b}, a);
     s.stored(0, 0, 0);
     const auto q = s.question();
@@ -591,13 +591,6 @@ TEST_CASE("a duplicate among the replies changes nothing, and a gap ends the req
   const auto next = s.question();
   CHECK(next.to == b);
   CHECK(s.ask_in(next).from.index == log_index{2});
-}
-
-TEST_CASE("a source of an older release receives one request at a time") {
-  lagging s{5};
-  CHECK(s.out.letters.empty());
-  s.stored(1, 1, 1);
-  CHECK(s.ask_in(s.question()).from.index == log_index{1});
 }
 
 TEST_CASE("a snapshot that the core has requested reaches it, and the puller asks again") {

@@ -15,7 +15,6 @@ using namespace std::chrono_literals;
 
 TEST_CASE("a leader that has paused waits anew, even if the other voters reply first") {
   auto in = membership_test::group(4, {1, 2, 3}, 3);
-  in.protocol_version = protocol_newest;
   const placed_configuration roster{{4}, std::make_shared<const configuration>(in)};
   const core_view view{.leads = true,
                        .committed = roster,

@@ -181,21 +181,30 @@ TEST_CASE("a newcomer's entry is its log index, whatever it claims") {
   CHECK(find(d.b.content(), {2})->status == standing::present);
 }
 
+TEST_CASE("a node reports a peer without a common protocol version, until it is long ago") {
+  bench b;
+  b.start(bench::options(2, {1}));
+  const failure why{errc::version_unsupported, "the peer is too old"};
+  b.ask(2, seed_refused{{1}, why});
+  CHECK(b.node(2).it->status().refusal == why);
+  b.run(7s);
+  CHECK(b.events(2, node_event::kind::enter_failed, errc::version_unsupported) == 1);
+  CHECK(b.node(2).it->status().refusal.code == errc::none);
+}
+
 TEST_CASE("an old release is refused with the reason, and receives no configuration") {
   bench b;
-  auto founder = bench::founder(1);
-  founder.self.protocol_version = 6;
-  b.start(founder);
+  b.start(bench::founder(1));
   b.run(0ms);
-  REQUIRE(b.content().protocol_version == 6);
+  REQUIRE(b.content().protocol_version == protocol_newest);
   auto old = bench::options(2, {1});
-  old.self.protocol_version = 5;
+  old.self.protocol_version = protocol_oldest;
   b.start(old);
   b.run(1s);
   CHECK(b.state(2) == membership::failed);
   CHECK(b.obstacle(2)
-        == failure{errc::version_unsupported, "the cluster uses version 6 of the protocol, but "
-                                              "member 2 knows it only up to version 5: update the "
+        == failure{errc::version_unsupported, "the cluster uses version 12 of the protocol, but "
+                                              "member 2 knows it only up to version 11: update the "
                                               "node"});
   CHECK(std::ranges::none_of(b.sent, [](const letter& l) {
     const auto* reply = l.what.as<enter_reply>();

@@ -225,7 +225,7 @@ private:
       const bool peer = has_vote(*view.newest.content, m.id)
                         || std::ranges::find(l.tracked, m.id) != l.tracked.end();
       if (peer && m.id != id)
-        view.peers.push_back(progress_of(m.id, nodes_.contains(m.id)));
+        view.peers.push_back(progress_of(m.id, nodes_.contains(m.id), l.commit));
     }
     return view;
   }
@@ -342,6 +342,7 @@ private:
   }
 
   void heed(seat_on_bench&, compare_digests&) {} // the bench has no replica
+  void heed(seat_on_bench&, local_call&) {}      // and no forwarder
 
   template <class Other> void heed(seat_on_bench&, Other&) {
     FAIL("the monitor told what no sibling of it handles");

@@ -38,11 +38,11 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a member takes a sample each second, if its leader can compare it") {
-  show({{.id = {1}, .protocol_version = 5}, {.id = {2}}});
+TEST_CASE_FIXTURE(fixture, "a member takes a sample each second, if its roster has the leader") {
+  show({{.id = {2}}});
   watch.pump(context());
   CHECK(out.notices.empty());
-  show({{.id = {1}, .protocol_version = 6}, {.id = {2}}});
+  show({{.id = {1}}, {.id = {2}}});
   watch.pump(context());
   CHECK(out.notices.at(0).get<compare_digests>().peer == member_id{1});
   now += 999ms;

@@ -83,6 +83,9 @@ public:
     return ends.empty() ? std::nullopt : std::optional{ends.back().how};
   }
 
+  /// Lets absent voters keep their seats until they are evicted.
+  void keep_seats() { change(amend_rules{{{"keep_seats", 1}}}); }
+
   [[nodiscard]] const std::vector<member_id>& voters() { return content().voters; }
   [[nodiscard]] bool listed(std::uint64_t id) { return find(content(), {id}) != nullptr; }
   [[nodiscard]] member_id leader() { return log().leader; }
@@ -109,9 +112,8 @@ private:
 /// Nodes with the names a, b and so on, which stop as a service does.
 class service_drill : public drill {
 public:
-  service_drill(std::uint64_t n, bool durable, std::uint32_t protocol = protocol_newest,
-                stop_kind at_stop = stop_kind::step_aside)
-      : durable_{durable}, protocol_{protocol}, at_stop_{at_stop} {
+  service_drill(std::uint64_t n, bool durable, stop_kind at_stop = stop_kind::step_aside)
+      : durable_{durable}, at_stop_{at_stop} {
     for (std::uint64_t id = 1; id <= n; ++id) {
       add(id);
       run(1s);
@@ -123,7 +125,6 @@ public:
     o.rules.max_voters = max_voters;
     o.contacts = id == 1 ? ids({}) : ids({seed});
     o.self.durable = durable_;
-    o.self.protocol_version = protocol_;
     o.at_stop = at_stop_;
     start(o);
   }
@@ -132,14 +133,12 @@ public:
 
 private:
   bool durable_;
-  std::uint32_t protocol_;
   stop_kind at_stop_;
 };
 
 struct durable_drill : service_drill {
-  explicit durable_drill(std::uint64_t n, std::uint32_t protocol = protocol_newest,
-                         stop_kind at_stop = stop_kind::step_aside)
-      : service_drill{n, true, protocol, at_stop} {}
+  explicit durable_drill(std::uint64_t n, stop_kind at_stop = stop_kind::step_aside)
+      : service_drill{n, true, at_stop} {}
 };
 
 } // namespace membership_test

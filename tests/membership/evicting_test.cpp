@@ -147,6 +147,7 @@ TEST_CASE("M11: seats are counted on the roster, not on who is in sight") {
 
 TEST_CASE("a silent voter keeps its place until it was silent for evict_after") {
   drill b{4, 3};
+  b.keep_seats();
   fall_silent(b, 2);
   b.run(9'900ms);
   CHECK(b.voters() == ids({1, 2, 3}));
@@ -188,6 +189,7 @@ TEST_CASE("a silent voter is replaced by who is caught up, however long that tak
 
 TEST_CASE("when the successor of a silent voter never catches up, the one behind it counts") {
   drill b{5, 3};
+  b.keep_seats();
   b.lagging = {{4}};
   fall_silent(b, 2);
   b.run(14s);
@@ -300,6 +302,7 @@ TEST_CASE("no member is evicted when all state machines have stopped") {
 
 TEST_CASE("D14: a voter that gives signs but stores nothing is replaced by one that does") {
   drill b{5, 3};
+  b.keep_seats();
   b.unheard = {{2}}; // its core does not answer the leader's
   b.show_all();
   b.run(14s); // its letters count as contact, so it is not silent
@@ -312,6 +315,7 @@ TEST_CASE("D14: a voter that gives signs but stores nothing is replaced by one t
 
 TEST_CASE("D14: a voter that stores again in time keeps its seat") {
   drill b{5, 3};
+  b.keep_seats();
   for (int i = 0; i < 5; ++i) {
     b.unheard = {{2}};
     b.show_all();
@@ -409,6 +413,7 @@ TEST_CASE("a successor is for the seat that is open before it is for one that is
 
 TEST_CASE("a silent voter that replies again is no longer watched") {
   drill b{4, 3};
+  b.keep_seats();
   fall_silent(b, 2);
   b.run(6s);
   CHECK(b.log().tracked == ids({4}));
@@ -421,6 +426,7 @@ TEST_CASE("a silent voter that replies again is no longer watched") {
 
 TEST_CASE("M18: a voter that flaps, one second up and one down, is never evicted") {
   drill b{5, 3};
+  b.keep_seats();
   const auto entries = b.log().entries.size();
   for (int i = 0; i < 1'800; ++i) {
     if (i % 2 == 0)
@@ -465,6 +471,7 @@ TEST_CASE("an older start of the same name counts as gone as soon as it is silen
   b.start(named(3, "c"));
   b.run(1s);
   REQUIRE(b.voters() == ids({1, 2, 3}));
+  b.keep_seats();
   b.start(named(4, "c")); // no eviction while both are alive
   b.run(1min);
   CHECK(b.voters() == ids({1, 2, 3}));
@@ -503,6 +510,7 @@ TEST_CASE("the admission of a process that has ended does not replace a silent m
   b.start(named(2, "b"));
   b.start(named(3, "c"));
   b.run(1s);
+  b.keep_seats();
   fall_silent(b, 3);
   b.run(1s);
   b.loses = [](const letter& l) { return l.to == member_id{4} && l.what.is<enter_reply>(); };
@@ -560,6 +568,7 @@ TEST_CASE("a listener's older start is not taken for silent between two signs") 
 
 TEST_CASE("nodes without a name are never taken for the same") {
   drill b{4, 3};
+  b.keep_seats();
   fall_silent(b, 3);
   b.run(5s);
   CHECK(b.voters() == ids({1, 2, 3}));
@@ -567,6 +576,7 @@ TEST_CASE("nodes without a name are never taken for the same") {
 
 TEST_CASE("a new leader gives everybody fresh grace") {
   drill b{5, 3};
+  b.keep_seats();
   fall_silent(b, 3);
   fall_silent(b, 5);
   b.run(9s);
@@ -601,6 +611,7 @@ TEST_CASE("S5: a listener that won the election is ready for the seat of the one
 
 TEST_CASE("S5: it also takes the seat of a voter that is only silent") {
   drill b{4, 3};
+  b.keep_seats();
   b.transfers = false; // it would hand back at once
   b.lead(4);
   fall_silent(b, 1);

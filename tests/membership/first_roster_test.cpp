@@ -115,24 +115,17 @@ TEST_CASE("B2: lost voters are replaced as long as a majority is left, whoever r
 
 TEST_CASE("the cluster uses a new protocol version only if all founders know it") {
   founders three{3};
-  for (auto& founder : three.all)
-    founder.self.protocol_version = 6;
-  CHECK(three.make()->content->protocol_version == 6);
-  three.all[2].self.protocol_version = 5;
-  CHECK(three.make()->content->protocol_version == 1);
+  CHECK(three.make()->content->protocol_version == protocol_newest);
+  three.all[2].self.protocol_version = protocol_oldest;
+  CHECK(three.make()->content->protocol_version == protocol_oldest);
 }
 
-TEST_CASE("Z1: the first voters are spread over the zones, unless a founder is too old for them") {
+TEST_CASE("Z1: the first voters are spread over the zones") {
   founders five{5};
-  for (auto& one : five.all) {
-    one.self.protocol_version = zones_since;
+  for (auto& one : five.all)
     one.self.zone = one.self.id.value > 2 ? "west" : one.self.name;
-  }
   const monitor_options options{.rules = {.max_voters = 3}};
   CHECK(five.make(options)->content->voters == std::vector<member_id>{{5}, {2}, {1}});
-  five.all[3].self.protocol_version = zones_since - 1;
-  CHECK(five.make(options)->content->voters == std::vector<member_id>{{5}, {4}, {3}});
-  CHECK_FALSE(five.make(options)->content->mentions_zones());
 }
 
 } // namespace first_roster_test

@@ -24,6 +24,7 @@ TEST_CASE("S5: a listener that won while all voters are well gives leadership ba
 
 TEST_CASE("S5: a leader keeps leading while a silent voter's seat may become free") {
   drill b{4, 3};
+  b.keep_seats();
   b.silent = {{2}};
   b.lead(4);
   b.run(5s);

@@ -88,7 +88,9 @@ TEST_CASE("B11: seven join at once through loss, delay and a change of leader; T
     bench b{seed};
     b.delay_max = 30ms;
     b.loses = [&](const letter&) { return random.below(5) == 0; };
-    b.start(bench::founder(1, 3));
+    auto founder = bench::founder(1, 3);
+    founder.rules.keep_seats = 1; // otherwise a listener whose messages are lost is skipped
+    b.start(founder);
     b.run(0ms);
     for (std::uint64_t id = 2; id <= 8; ++id)
       b.start(bench::options(id, {1 + random.below(id - 1)}));

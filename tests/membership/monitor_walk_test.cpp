@@ -28,10 +28,12 @@ namespace {
 
 class history {
 public:
-  explicit history(std::uint64_t seed) : random_{seed} {
+  explicit history(std::uint64_t seed) : random_{seed}, keeps_seats_{seed % 2 == 0} {
     const auto t = static_cast<std::uint32_t>(1 + random_.below(6));
     b_.start(drill::founder(1, t));
     b_.run(0ms);
+    if (keeps_seats_)
+      b_.keep_seats();
     alive_.insert({1});
     b_.delay_max = 5ms;
     b_.loses = [this](const letter&) { return random_.below(10) < loss_; };
@@ -123,6 +125,7 @@ private:
     if (!is_spare(id))
       return;
     alive_.erase(id);
+    was_absent_.insert(id);
     b_.silent.erase(id);
     b_.crash(id.value);
   }
@@ -137,6 +140,7 @@ private:
     if (!is_spare(id))
       return;
     b_.silent.insert(id);
+    was_absent_.insert(id);
     b_.show_all();
   }
 
@@ -183,6 +187,7 @@ private:
       if ((!end && !gone) || (end == leave_outcome::timed_out && !is_spare(id)))
         continue;
       alive_.erase(id);
+      was_absent_.insert(id);
       b_.silent.erase(id);
       b_.crash(id.value);
     }
@@ -216,7 +221,7 @@ private:
                                    && to.voters.size() % 2 == 1;
       if (!from.joint() && to.joint() && !restores_parity)
         for (auto id : detail::sitting(from))
-          REQUIRE(detail::is_among(to.voters, id));
+          REQUIRE((detail::is_among(to.voters, id) || (!keeps_seats_ && was_absent_.contains(id))));
     }
   }
 
@@ -262,7 +267,9 @@ private:
 
   drill b_;
   random_source random_;
+  bool keeps_seats_;
   std::set<member_id> alive_ = {};
+  std::set<member_id> was_absent_ = {}; ///< only these can lose their seats without a mark
   std::uint64_t newest_ = 1;
   std::uint64_t loss_ = 0;
   bool last_member_ = false;

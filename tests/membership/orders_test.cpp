@@ -4,7 +4,6 @@
 #include <doctest/doctest.h>
 
 #include "drill.hpp"
-#include "support/zoned.hpp"
 
 #include <memory>
 #include <vector>
@@ -20,10 +19,6 @@ namespace {
 
 bool is_order(const letter& l) {
   return l.what.is<order_request>();
-}
-
-bool replaces_settings(const letter& l) {
-  return is_order(l) && std::holds_alternative<set_rules>(l.what.get<order_request>().what);
 }
 
 bool is_reply(const letter& l) {
@@ -145,7 +140,7 @@ TEST_CASE("a transfer is done when the other one is seen to lead") {
 
 TEST_CASE("a transfer to anybody goes to the voter that has most, once") {
   drill b{5, 5};
-  b.matches = {{{3}, {4}}, {{4}, {6}}, {{5}, {5}}};
+  b.matches = {{{2}, {3}}, {{3}, {4}}, {{4}, {6}}, {{5}, {5}}};
   b.show_all();
   b.order_at(2, transfer_leadership{});
   b.run(5s);
@@ -156,6 +151,7 @@ TEST_CASE("a transfer to anybody goes to the voter that has most, once") {
 TEST_CASE(
     "when somebody else than the one that was meant comes to lead, it is asked to hand over") {
   drill b{4, 3};
+  b.keep_seats();
   b.lagging = {{3}};
   b.show_all();
   b.order_at(4, transfer_leadership{{3}});
@@ -290,13 +286,7 @@ TEST_CASE("a refusal by a later leader does not deny what an earlier leader has 
 }
 
 TEST_CASE("concurrent changes of different settings both take effect") {
-  drill b;
-  for (std::uint64_t id = 1; id <= 3; ++id) {
-    auto o = id == 1 ? drill::founder(1) : drill::options(id, {1});
-    o.self.protocol_version = 6;
-    b.start(o);
-    b.run(1s);
-  }
+  drill b{3};
   b.loses = is_order;
   b.order_at(2, amend_rules{{{"sessions_max", 7}}});
   b.order_at(3, amend_rules{{{"session_window", 9}, {"lease_ms", 100}}});
@@ -304,7 +294,6 @@ TEST_CASE("concurrent changes of different settings both take effect") {
   b.run(200ms);
   CHECK(b.content().rules == settings{.sessions_max = 7, .session_window = 9, .lease_ms = 100});
   CHECK(b.line(1, decision::instruction).ends_with("session_window=9 lease_ms=100"));
-  CHECK(std::ranges::none_of(b.sent, replaces_settings));
 
   for (const auto& bad : {setting_value{"max_votrs", 3},
                           {"min_voters", 9},
@@ -314,22 +303,6 @@ TEST_CASE("concurrent changes of different settings both take effect") {
     b.run(0ms);
     CHECK_MESSAGE(b.outcome_at(2) == errc::invalid_option, bad.name);
   }
-}
-
-TEST_CASE("a leader of an older release receives a change of settings as their replacement") {
-  drill b{3};
-  b.order_at(2, amend_rules{{{"sessions_max", 7}}});
-  b.run(0ms);
-  CHECK(b.content().rules == settings{.sessions_max = 7});
-  CHECK(std::ranges::count_if(b.sent, is_order)
-        == std::ranges::count_if(b.sent, replaces_settings));
-}
-
-TEST_CASE("Z8: a leader of an older release receives no request about zones") {
-  auto roster = test_support::zoned("AB");
-  roster.members[0].protocol_version = zones_since - 1;
-  CHECK(order_for({1}, prefer_leader_zone{"a"}, roster).error().code == errc::version_unsupported);
-  CHECK(order_for({2}, prefer_leader_zone{"a"}, roster));
 }
 
 } // namespace orders_test

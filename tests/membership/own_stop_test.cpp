@@ -105,16 +105,6 @@ TEST_CASE("the stop that ends the majority warns, and names the voters") {
       "the other members take no writes until a majority of the voters a, b, c runs again"));
 }
 
-TEST_CASE("before protocol version 8, a voter keeps its seat and warns") {
-  durable_drill b{4, 7};
-  b.step_aside(2);
-  REQUIRE(b.end_of(2) == leave_outcome::kept_seat);
-  CHECK(b.node(2).ends.back().warning.ends_with("run use-protocol 8"));
-  b.run(1s);
-  CHECK_FALSE(b.is_marked(2));
-  CHECK(b.voters() == ids({1, 2, 3}));
-}
-
 TEST_CASE("the last node of a cluster without directories does not wait for a leader") {
   membership_test::service_drill b{3, false};
   for (const auto id : {1U, 2U, 3U})

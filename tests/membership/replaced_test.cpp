@@ -16,9 +16,6 @@ using membership_test::ids;
 
 namespace {
 
-/// In this protocol version, a silent voter keeps its seat for `evict_after_ms`.
-constexpr auto with_long_waits = understudy::detail::quick_seats_since - 1;
-
 /// Adds node 4. The bench would show it the roster at once, but a real node has to pull it. The
 /// bench would also make each report look outdated.
 void enter_and_pull(durable_drill& b, std::uint64_t seed) {
@@ -43,7 +40,8 @@ TEST_CASE("a silent or evicted voter is the predecessor of the members that coul
 }
 
 TEST_CASE("a newcomer waits until a silent voter has lost its seat, or replies again") {
-  durable_drill b{3, with_long_waits};
+  durable_drill b{3};
+  b.keep_seats();
   b.silent = {{3}};
   b.show_all();
   b.run(1s);
@@ -64,7 +62,8 @@ TEST_CASE("a newcomer waits until a silent voter has lost its seat, or replies a
 }
 
 TEST_CASE("a newcomer also waits for a leader that has just vanished") {
-  durable_drill b{3, with_long_waits};
+  durable_drill b{3};
+  b.keep_seats();
   b.stop(1);
   b.lead(2);
   b.run(10ms);

@@ -219,6 +219,7 @@ TEST_CASE("a seat request that arrives together with the start of the leadership
   view.committed = view.newest = {{9}, std::make_shared<const configuration>(std::move(known))};
   giver.asked({3}, view); // before anything was done in this term
   signs_of_life signs;
+  signs.refresh(view, instant{1s});
   ticket_sequence tickets{7};
   journal notes;
   outbox out;

@@ -19,7 +19,8 @@ using reports = std::vector<std::string>;
 
 /// Node 1 leads the voters 1 to 3 and the listener 4.
 struct leader {
-  static std::vector<bytes> encode(const detail::member_silent& what, std::uint32_t) {
+  static std::vector<bytes> encode(const detail::member_silent& what, std::uint32_t,
+                                   std::uint32_t) {
     return {
         bytes{std::to_string(what.who.value) + (what.risks_data ? " risks" : "")
               + (what.has_ended ? " ended through " + std::to_string(what.through.value) : "")}};
@@ -80,6 +81,22 @@ TEST_CASE_FIXTURE(leader, "a voter is silent once both its probes and its replie
   CHECK(run_for(800ms) == reports{"3 risks"});
 }
 
+TEST_CASE_FIXTURE(leader, "a leader repeats a risk to the data, and reports its end twice") {
+  view.peers.back().in_contact = false; // its probes still arrive
+  CHECK(run_for(2s).empty());
+  CHECK(run_for(6s) == reports(3, "0 risks ended through 9"));
+  view.peers.back().in_contact = true;
+  CHECK(run_for(50ms) == reports{"0 ended through 9"});
+  CHECK(run_for(1min) == reports{"0 ended through 9"});
+}
+
+TEST_CASE_FIXTURE(leader,
+                  "a leader repeats no risk of a cluster that could never survive a death") {
+  view.committed = view.newest
+      = {{4}, std::make_shared<const configuration>(membership_test::group(4, {1, 2}, 2))};
+  CHECK(run_for(1min).empty());
+}
+
 TEST_CASE_FIXTURE(leader, "a leader counts again after its own pause") {
   run_for(3s);
   alive.pop_back();
@@ -97,7 +114,7 @@ TEST_CASE_FIXTURE(leader, "only a leader with a majority reports a silence") {
   SUBCASE("it follows") {
     view.leads = false;
   }
-  CHECK(run_for(5s).empty());
+  CHECK(run_for(2s).empty());
 }
 
 TEST_CASE_FIXTURE(leader, "only a leader reports the end of a member, and does so at once") {
@@ -107,6 +124,29 @@ TEST_CASE_FIXTURE(leader, "only a leader reports the end of a member, and does s
   view.leads = false;
   detail::silence_reporter::report_end({4}, options, context(), {});
   CHECK(run_for(0s).empty());
+}
+
+TEST_CASE_FIXTURE(leader, "an ended member has received no entry since its connection broke") {
+  detail::end_watch ends;
+  const log_time broken{now - view.founded_at};
+  ends.lost({{3}, false}, view, now);
+  now += 10ms;
+  auto wanted = broken;
+  SUBCASE("it refuses at once") {}
+  SUBCASE("it refuses much later, so it may have run until then") {
+    now += 1s;
+    wanted = context().log_now();
+  }
+  SUBCASE("it has connected again") {
+    ends.connected({3});
+    wanted = context().log_now();
+  }
+  SUBCASE("it has led until then, and its own entries are older than this term") {
+    wanted = view.led_after = broken + 5ms;
+  }
+  ends.lost({{3}, true}, view, now);
+  now += 10ms;
+  CHECK(ends.reached_by(context(), {3}) == wanted);
 }
 
 TEST_CASE_FIXTURE(leader, "the timing of the node scales the time of a silence") {

@@ -34,17 +34,13 @@ TEST_CASE("a new leader gives each member the time for one contact") {
   CHECK(b.listed(4));
 }
 
-TEST_CASE("a leader reports silence only while there is some, and only to its own release") {
+TEST_CASE("a leader reports silence only while there is some") {
   durable_drill b{4};
-  durable_drill older{4, 7};
   b.run(1min);
   CHECK(b.count_sent<silence_report>(1) == 0);
-  for (auto* one : {&b, &older}) {
-    one->stop(4);
-    one->run(3s);
-  }
+  b.stop(4);
+  b.run(3s);
   CHECK(b.count_sent<silence_report>(1) > 0);
-  CHECK(older.count_sent<silence_report>(1) == 0);
 }
 
 } // namespace silences_test

@@ -28,17 +28,9 @@ configuration placed(configuration in, std::string_view zones) {
 
 } // namespace
 
-TEST_CASE("seats pass at once from protocol 10 on, unless keep_seats is set") {
-  auto in = group(4, {1, 2, 3}, 3);
+TEST_CASE("seats pass at once, unless keep_seats is set") {
+  const auto in = group(4, {1, 2, 3}, 3);
   const amend_rules keep{{{"keep_seats", 1}}};
-  for (auto& m : in.members)
-    m.protocol_version = 10;
-  in.protocol_version = 9;
-  CHECK_FALSE(has_quick_seats(in));
-  const auto early = apply(in, keep, {20});
-  REQUIRE_FALSE(early);
-  CHECK(early.error().code == errc::version_not_in_use);
-  in = apply(in, use_protocol_version{10}, {20}).value();
   CHECK(has_quick_seats(in));
   CHECK_FALSE(has_quick_seats(apply(in, keep, {21}).value()));
 }

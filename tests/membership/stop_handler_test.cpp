@@ -15,8 +15,9 @@ using membership_test::ids;
 namespace {
 
 /// Returns the forecast for the stop of a voter, beside a dead voter and a spare.
-bool is_safe_beside_a_dead_voter(std::uint32_t protocol, stop_kind at_stop) {
-  durable_drill b{4, protocol, at_stop};
+bool is_safe_beside_a_dead_voter(stop_kind at_stop) {
+  durable_drill b{4, at_stop};
+  b.keep_seats();
   CHECK(b.node(1).it->safe_to_stop({2}).value());
   b.stop(3);
   b.run(1s);
@@ -114,11 +115,11 @@ TEST_CASE("a stopped member is evicted only after it has lost its seat") {
 }
 
 TEST_CASE("safe_to_stop forecasts the way in which the member stops") {
-  CHECK(is_safe_beside_a_dead_voter(8, stop_kind::step_aside));
-  CHECK_FALSE(is_safe_beside_a_dead_voter(8, stop_kind::shut_down));
-  CHECK_FALSE(is_safe_beside_a_dead_voter(7, stop_kind::leave)); // an older release reports nothing
+  CHECK(is_safe_beside_a_dead_voter(stop_kind::step_aside));
+  CHECK_FALSE(is_safe_beside_a_dead_voter(stop_kind::shut_down));
+  CHECK(is_safe_beside_a_dead_voter(stop_kind::leave));
   CHECK(durable_drill{2}.node(1).it->safe_to_stop({1}).value());
-  CHECK_FALSE(durable_drill{2, 7}.node(1).it->safe_to_stop({1}).value());
+  CHECK_FALSE(durable_drill{2, stop_kind::shut_down}.node(1).it->safe_to_stop({1}).value());
 }
 
 TEST_CASE("safe_to_stop counts a voter as gone from the announcement of its stop") {

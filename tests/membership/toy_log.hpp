@@ -87,13 +87,15 @@ struct bench_switches {
   bool transfers = true;                         ///< leadership transfers succeed
   bool drains = true;                            ///< draining completes at once
   std::function<bool(const letter&)> loses = {}; ///< selects further letters to lose
-  std::map<member_id, log_index> matches = {};   ///< match indexes that the core reports
+  std::map<member_id, log_index> matches = {};   ///< by default, a peer in contact has the commit
 
   /// Returns a peer's progress as the leader's core reports it.
-  [[nodiscard]] peer_progress progress_of(member_id id, bool runs) const {
+  [[nodiscard]] peer_progress progress_of(member_id id, bool runs, log_index commit) const {
     const bool hears = runs && !silent.contains(id) && !unheard.contains(id);
     return {.id = id,
-            .match = matches.contains(id) ? matches.at(id) : log_index{},
+            .match = matches.contains(id)             ? matches.at(id)
+                     : hears && !lagging.contains(id) ? commit
+                                                      : log_index{},
             .caught_up = hears && !lagging.contains(id) && !unfit.contains(id),
             .in_contact = hears,
             .unfit = unfit.contains(id)};

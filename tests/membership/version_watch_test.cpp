@@ -16,7 +16,8 @@ using membership_test::drill;
 namespace {
 
 /// Restarts node `id` at once, with its log, as a build that supports `version`.
-void come_back(drill& b, std::uint64_t id, std::uint32_t version, std::uint32_t protocol = 1) {
+void come_back(drill& b, std::uint64_t id, std::uint32_t version,
+               std::uint32_t protocol = protocol_newest) {
   auto o = drill::options(id);
   o.returning = own_record{b.content().cluster, *find(b.content(), {id})};
   o.self = o.returning->self;
@@ -87,26 +88,23 @@ TEST_CASE("a node that restarts with too old a build does not ask in vain") {
 }
 
 TEST_CASE("a new protocol version begins at an operator's request, after the last update") {
-  drill b{3};
+  drill b;
+  auto founder = drill::founder(1);
+  founder.self.protocol_version = protocol_oldest;
+  b.start(founder);
+  b.run(0ms);
+  b.enter(2, 3);
   const auto request = [&] {
-    b.order_at(2, use_protocol_version{6});
+    b.order_at(2, use_protocol_version{});
     b.run(200ms);
     return b.outcome_at(2);
   };
-  come_back(b, 2, 1, 6);
-  b.run(200ms);
-  const auto sent = b.count_sent<order_request>(2);
   CHECK(request() == errc::version_unsupported);
-  CHECK(b.count_sent<order_request>(2) == sent); // the leader could not decode it
-
-  come_back(b, 1, 1, 6);
-  b.run(200ms);
-  CHECK(request() == errc::version_unsupported);
-  come_back(b, 3, 1, 6);
+  come_back(b, 1, 1);
   b.run(1min);
-  CHECK(b.content().protocol_version == 1);
+  CHECK(b.content().protocol_version == protocol_oldest);
   CHECK(request() == errc::none);
-  CHECK(b.content().protocol_version == 6);
+  CHECK(b.content().protocol_version == protocol_newest);
 }
 
 } // namespace version_watch_test

@@ -395,6 +395,20 @@ tests:
               summary: a refuses its new node certificate. Read its log, and correct the files before a restart.
       - {alertname: UnderstudyRenewalRefused, eval_time: 5m, exp_alerts: []}
 
+  - name: an invalid token file fires after a minute
+    interval: 1m
+    input_series:
+      - {series: 'understudy_token_file_invalid{job="understudy",instance="a",port="http"}', values: 0 1 1 0}
+    alert_rule_test:
+      - {alertname: UnderstudyTokenFileInvalid, eval_time: 1m, exp_alerts: []}
+      - alertname: UnderstudyTokenFileInvalid
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a, port: http}
+            exp_annotations:
+              summary: a refuses a token file of its http port. Read its log, and correct the file.
+      - {alertname: UnderstudyTokenFileInvalid, eval_time: 3m, exp_alerts: []}
+
   - name: messages that are set aside fire once for all nodes
     interval: 1m
     input_series:

@@ -10,17 +10,16 @@
 #include "support/eventually.hpp"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <csignal>
+#include <cstdint>
 #include <functional>
 #include <future>
 #include <mutex>
 #include <stdexcept>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 namespace asking_test {
@@ -69,18 +68,28 @@ struct misread_purse {
   int cents = 0;
 };
 
+struct archive {
+  static constexpr std::string_view kind_name = "archive";
+  struct upload {
+    std::string content;
+  };
+  using messages = commands<upload>;
+  void handle(const upload&) { ++files; }
+
+  /// Stand for a constant that differs between two builds, and for a clock.
+  static inline std::atomic<int> welcome = 0;
+  static inline std::atomic<int> step = 0;
+  int files = welcome += step;
+};
+
 struct totals : as_member<1, counters<>, 2> {};
 struct purses : as_member<2, mailboxes, 5> {};
 struct bank : combined<bank, totals, purses> {};
-struct older_purses : as_member<1, mailboxes, 4> {};
-struct older_bank : combined<older_bank, older_purses> {};
-struct updated_bank : combined<updated_bank, older_purses> {
-  using versions = service_version<2, raises_member<2, older_purses, 5>>;
-};
 
 } // namespace asking_test
 
-UNDERSTUDY_MESSAGES_OF(asking_test_messages, asking_test::bank, asking_test::purse)
+UNDERSTUDY_MESSAGES_OF(asking_test_messages, asking_test::bank, asking_test::purse,
+                       asking_test::archive)
 
 namespace asking_test {
 
@@ -150,17 +159,159 @@ TEST_CASE_FIXTURE(on_bench, "a handler reads the states of names, and other stru
         == 5);
 }
 
-TEST_CASE_FIXTURE(on_bench, "a refusal is a no, and the next attempt asks again") {
+TEST_CASE_FIXTURE(on_bench, "a handler can wait with retry_later until a request succeeds") {
+  REQUIRE(bench.send<purse>("bob", add{3}, 10s));
   CHECK(run([](const self& me) -> caf::result<int> {
-          const auto taken = me.request("bob", add{-1});
-          if (me.tries() > 1)
-            return taken.value();
-          CHECK(text_of(taken) == "no cover");
-          CHECK(me.request("bob", add{3}));
-          return me.retry_later(1s);
+          CHECK(me.request("cy", add{}) == 1);
+          if (me.query("bob", balance{}) == 0 && !me.request("bob", add{-1}))
+            return me.retry_later(1s);
+          return me.request("bob", add{-1}).value();
         })
         == 2);
   CHECK(run([](const self& me) { return me.request("bob", add{-9}).value_or(-1); }) == -1);
+}
+
+TEST_CASE("a further attempt sees the queries that preceded its withdrawal") {
+  on_bench with{{.runs_twice = true}};
+  REQUIRE(with.bench.send<purse>("bob", add{5}));
+  CHECK(with.run([](const self& me) {
+    CHECK(me.query<totals>(counters<>::get{"sum"}) == 0);
+    if (me.query("bob", balance{}).value() < 5 || !me.request("bob", add{-5}))
+      refuse("too little money");
+    CHECK(me.query("bob", balance{}) == 0);
+    if (me.tries() == 1)
+      throw std::runtime_error{"the mail server is down"};
+    me.send("cy", add{5});
+    return 1;
+  }) == 1);
+  CHECK(with.cents_of("cy") == 5);
+}
+
+TEST_CASE_FIXTURE(on_bench, "the wallet does not pay after the card, although it is filled") {
+  REQUIRE(bench.send<purse>("card", add{5}));
+  REQUIRE(bench.send<purse>("wallet", add{5}, 500ms));
+  CHECK(run([](const self& me) {
+          CHECK((me.request("wallet", add{-5}) || me.request("card", add{-5})));
+          return me.tries() > 1 ? 1 : throw std::runtime_error{"the mail server is down"};
+        })
+        == 1);
+  CHECK(cents_of("wallet") == 5);
+  CHECK(cents_of("card") == 0);
+}
+
+TEST_CASE_FIXTURE(on_bench, "a refusal after an effect is set aside, unless that effect may stay") {
+  const auto refuses_after = [&](int cents, bool may_stay) {
+    return run([=](const self& me) -> int {
+             CHECK(me.request("bob", add{cents}, {.may_stay = may_stay}));
+             refuse("wrong password");
+           })
+        .error();
+  };
+  CHECK(refuses_after(0, false).code == errc::rejected);
+  CHECK(refuses_after(1, true).code == errc::rejected);
+  CHECK(refuses_after(1, false).code == errc::outcome_unknown);
+  const auto reason = bench.aside().value().at(0).reason;
+  for (const auto* part : {"to purse/bob", "me.send", "may_stay", "wrong password"})
+    CHECK(has(reason, part));
+}
+
+TEST_CASE_FIXTURE(on_bench, "a target that only charges a card at a bank runs once") {
+  std::function<bool(const self&)> prepare;
+  SUBCASE("with its key") {
+    prepare = [](const self& me) { return !me.message_key().empty(); };
+  }
+  SUBCASE("with its token") {
+    prepare = [](const self& me) { return me.token().value > 0; };
+  }
+  SUBCASE("with a look at its lease") {
+    prepare = [](const self& me) { return me.is_held(); };
+  }
+  std::vector<bool> charges;
+  CHECK(run([&](const self& me) -> caf::result<int> {
+          if (me.name() == "bank")
+            return charges.push_back(prepare(me)), 1;
+          const int paid = me.request("bank", act{}).value();
+          return me.tries() > 1 ? caf::result<int>{paid} : me.retry_later(1s);
+        })
+        == 1);
+  CHECK(charges.size() == 1);
+}
+
+TEST_CASE_FIXTURE(on_bench, "a handler that waits beyond handle_limit has not failed") {
+  interval limit = duration_max;
+  SUBCASE("it gets its reply") {}
+  SUBCASE("or a certain no at its own limit") {
+    limit = 100s;
+  }
+  REQUIRE(bench.host({purses_with([=](const self& me) -> caf::result<int> {
+    if (me.name() == "bob")
+      return me.age() < 5min ? me.retry_later(1s) : caf::result<int>{0};
+    const auto paid = me.request("bob", add{}, {.limit = limit});
+    CHECK((paid || me.stop_token().stop_requested() || paid.error().code == errc::timed_out));
+    return me.state().cents = paid.value_or(-1);
+  })}));
+  REQUIRE(bench.send<purse>("bob", hurry{}));
+  REQUIRE(bench.send<purse>("ann", act{}, 1s));
+  REQUIRE(bench.advance(6min));
+  CHECK(cents_of("ann") == (limit == duration_max ? 1 : -1));
+  CHECK(cents_of("bob") == (limit == duration_max ? 1 : 0));
+  CHECK(bench.warnings().empty());
+}
+
+TEST_CASE_FIXTURE(on_bench, "a message of an actor that its target refuses is set aside") {
+  CHECK(run([](const self& me) { return me.send("bob", add{-1}), 0; }));
+  REQUIRE(bench.send<purse>("bob", add{-2}));
+  const auto aside = bench.aside().value();
+  REQUIRE(aside.size() == 1);
+  CHECK(has(aside[0].reason, "no cover"));
+}
+
+TEST_CASE_FIXTURE(on_bench, "a message is refused if it addresses the empty name") {
+  CHECK(run([](const self& me) { return me.send("", add{}), --me.state().cents; }).error().code
+        == errc::rejected);
+  CHECK(run([](const self& me) { return me.request("", add{}).value_or(-1); }) == -1);
+  CHECK(has(text_of(bench.request<purse>("", add{})), "is empty"));
+  CHECK(cents_of("ann") == 0);
+}
+
+TEST_CASE_FIXTURE(on_bench, "an unmet bound refuses the message, unless the handler allows it") {
+  bool may_be_unmet = false;
+  REQUIRE(bench.submit(to_member<totals>(counters<>::add{"lamps", 1})));
+  REQUIRE(bench.host({purses_with([&](const self& me) {
+    me.submit<totals>(counters<>::add{"orders"});
+    me.submit<totals>(counters<>::add{"lamps", -1, 0}, {.may_be_unmet = may_be_unmet});
+    return ++me.state().cents;
+  })}));
+  CHECK(bench.request<purse>("ann", hurry{}) == 1);
+  CHECK(bench.request<purse>("ann", hurry{}).error().code == errc::rejected);
+  may_be_unmet = true;
+  CHECK(bench.request<purse>("ann", hurry{}) == 2);
+  CHECK(bench.query(to_member<totals>(counters<>::get{"orders"})) == 2);
+}
+
+TEST_CASE_FIXTURE(on_bench, "a periodic timer that each message sets again still ticks") {
+  interval period = 10s;
+  REQUIRE(bench.host({purses_with(
+      [&](const self& me) { return me.set_periodic_timer("fee", add{}, period), 0; })}));
+  for (int i = 0; i < 7; ++i) {
+    REQUIRE(bench.request<purse>("ann", hurry{}));
+    REQUIRE(bench.advance(3s));
+  }
+  CHECK(cents_of("ann") == 2);
+  period = 0s;
+  CHECK(has(text_of(bench.request<purse>("ann", hurry{})), "set aside"));
+  CHECK(has_logged("must be above 0"));
+}
+
+TEST_CASE_FIXTURE(on_bench, "the results of queries before a request have a limit") {
+  CHECK(has(text_of(run([](const self& me) {
+              for (int i = 0; i < 20'000; ++i)
+                CHECK_FALSE(me.query<totals>(counters<>::get{"sum"}) != 0);
+              return me.request("bob", add{}).value_or(0);
+            })),
+            "set aside"));
+  CHECK(has_logged("query less"));
+  CHECK(cents_of("bob") == 0);
 }
 
 TEST_CASE_FIXTURE(on_bench, "a handler waits for the end of its target's pause") {
@@ -231,8 +382,8 @@ TEST_CASE_FIXTURE(on_bench, "the log names the targets of two names that ask eac
   for (const auto* name : {"ann", "bob"})
     REQUIRE(bench.send<purse>(name, act{}, 1s));
   REQUIRE(bench.advance(10min));
-  CHECK(has_logged("ann has failed: it has exceeded handle_limit while it waited for purse/bob"));
-  CHECK(has_logged("bob has failed: it has exceeded handle_limit while it waited for purse/ann"));
+  CHECK(has_logged("it waits for purse/bob, which waits for purse/ann"));
+  CHECK(bench.aside().value().size() == 1);
   CHECK(cents_of("ann") == 1);
   CHECK(cents_of("bob") == 1);
 }
@@ -340,97 +491,90 @@ TEST_CASE_FIXTURE(on_node, "a handler that fills its pool gets the refusals of i
   CHECK(got(names.request<purse>("ann", act{})) == 2);
 }
 
-TEST_CASE_FIXTURE(on_node, "the calls that a handler does not await are not refused or ended") {
-  std::future<expected<int>> changed;
-  const auto begins = [&](const self& me) {
-    if (me.state().cents > 0)
-      throw std::runtime_error{"a later message fails"};
-    changed = names.wait_for_change<purse>("cy", balance{}, 0, 1h);
-    for (const auto to : {me.name(), std::string_view{"bob"}})
-      names.async_request<purse>({}, to, add_slowly{}).then([this](const expected<int>& sum) {
-        events += sum.value_or(0);
-      });
-    return 0;
-  };
-  const auto part = host(begins, {.attempts = 1, .threads_max = 1});
-  REQUIRE(got(names.request<purse>("ann", act{})));
-  CHECK(eventually([&] { return events == 2; }));
-  CHECK_FALSE(got(names.request<purse>("ann", act{})));
-  REQUIRE(got(names.request<purse>("cy", add{})));
-  CHECK(got(std::move(changed)) == 1);
-}
-
-TEST_CASE_FIXTURE(on_node, "a client takes a request for another host although the pool is full") {
+TEST_CASE_FIXTURE(on_node, "in a handler, a client sends only messages with a key") {
   const auto asks = [this](const self& me) {
-    const auto host_of = [&](const std::string& name) {
-      return got(first.member<purses>().query(mailboxes::describe_name{"purse", name}))->host;
-    };
-    std::string other = "x";
-    while (host_of(other) == host_of(std::string{me.name()}))
-      other += 'x';
-    return names.request<purse>(other, add_slowly{}).get().value();
+    CHECK(has(text_of(names.request<purse>("bob", add{}).get()), "use me.request or me.send"));
+    CHECK_FALSE(names.send<purse>("bob", add{}).get());
+    names.async_request<purse>({}, "bob", add{}).then([this](const expected<int>& sum) {
+      events += sum ? 0 : 1;
+    });
+    CHECK(names.query<purse>("bob", balance{}).get());
+    const int sum = names.request<purse>("bob", add{}, me.message_key()).get().value();
+    return me.tries() > 1 ? sum : throw std::runtime_error{"the mail server is down"};
   };
-  const std::array hosts{host(asks, {.attempts = 1, .threads_max = 1}),
-                         host(asks, {.attempts = 1, .threads_max = 1})};
-  const auto has_half = [](const metric& one) {
-    return without_labels(one.name) == "understudy_named_slots"
-           && std::get<double>(one.samples.at(0).value) == 128;
-  };
-  for (const auto& one : hosts)
-    REQUIRE(eventually([&] { return std::ranges::any_of(one.metrics(), has_half); }));
+  const auto part = host(asks, {.pauses = {}});
   CHECK(got(names.request<purse>("ann", act{})) == 1);
-}
-
-TEST_CASE_FIXTURE(on_node, "a client refuses the requests of a handler that could never end") {
-  const auto asks = [this](const self& me) {
-    const auto ask = [&](auto to, auto what) { return names.request<purse>(to, what).get(); };
-    CHECK(has(text_of(ask(me.name(), add{})), "would wait for itself"));
-    CHECK(names.send<purse>(me.name(), add{}).get());
-    if (me.name() == "blocks")
-      CHECK(has(text_of(ask("bob", add_slowly{})), "raise threads_max"));
-    return ask("bob", add{}).value();
-  };
-  const auto part = host(asks, {.threads_max = 1});
-  CHECK(got(names.request<purse>("blocks", act{})) == 1);
-  CHECK(got(names.request<purse>("hurries", hurry{})) == 2);
-}
-
-TEST_CASE_FIXTURE(on_node, "a handler stops waiting for a client when its attempt ends") {
-  const auto waits = [this](const self& me) -> caf::result<int> {
-    if (me.name() == "busy")
-      return me.retry_later(1h);
-    const auto lost = names.request<purse>("busy", hurry{}).get();
-    const auto unchanged = names.wait_for_change<purse>("busy", balance{}, 0, 1h).get();
-    events += has(text_of(lost), "attempt has ended") && !unchanged ? 1 : 0;
-    return 0;
-  };
-  const auto part = host(waits, {.attempts = 1}, 500ms);
-  CHECK_FALSE(got(names.request<purse>("blocks", act{})));
-  CHECK_FALSE(got(names.request<purse>("hurries", hurry{})));
   CHECK(eventually([&] { return events == 2; }));
-  for (const std::string name : {"blocks", "hurries"})
-    CHECK(has_logged(name
-                     + " has failed: it has exceeded handle_limit while it waited for purse/busy"));
+  CHECK(has_logged("purse/ann has not sent its message to purse/bob"));
 }
 
-TEST_CASE("a request says how to raise an older version of mailboxes") {
-  testing::actor_bench<older_bank> bench;
-  REQUIRE(bench.host({purses_with([](auto& me) { return me.request("bob", add{}).value_or(0); })}));
-  const auto text = text_of(bench.request<purse>("ann", act{}));
-  CHECK(has(text, "needs version 5 of mailboxes"));
-  CHECK(has(text, "add raises_member<2, asking_test::older_purses, 5>"));
+TEST_CASE_FIXTURE(on_node, "a plain CAF message of a named actor can use a client without a key") {
+  const auto serve = [this](caf::event_based_actor* actor, const self& me) {
+    const auto on_add = [me](const add& what) { return me.state().cents += what.cents; };
+    const auto on_hurry = [actor](hurry) {
+      caf::anon_send(caf::actor_cast<caf::actor>(actor), std::string{"bob"});
+      return 0;
+    };
+    const auto pay = [this](const std::string& to) {
+      names.async_request<purse>({}, to, add{}).then([](const expected<int>& sum) { CHECK(sum); });
+    };
+    return me.behavior([](act) { return 0; }, on_hurry, on_add, [](add_slowly) { return 0; }, pay);
+  };
+  const auto part = spawn_host(system, first.member<purses>(), {kind<purse>(serve)}).value();
+  CHECK(got(names.request<purse>("ann", hurry{})) == 0);
+  CHECK(eventually([&] { return got(names.query<purse>("bob", balance{})) == 1; }));
 }
 
-TEST_CASE("a handler that tests the version makes its first request after the switch") {
-  testing::actor_bench<updated_bank> bench;
-  REQUIRE(bench.begin_update());
-  const auto asks
-      = [](const self& me) { return me.version() >= 2 ? me.request("bob", add{5}).value() : 0; };
-  REQUIRE(bench.host({purses_with(asks)}));
-  CHECK(bench.request<purse>("ann", act{}) == 0);
-  REQUIRE(bench.finish_update());
-  CHECK(bench.request<purse>("ann", act{}) == 5);
-  CHECK(bench.warnings().empty());
+TEST_CASE_FIXTURE(on_node, "a handler asks although callers have filled the sender") {
+  std::promise<void> is_full;
+  const auto asks = [&](const self& me) {
+    events = 1;
+    is_full.get_future().wait();
+    return me.request("bob", add{}).value();
+  };
+  const auto part = host(asks, {.attempts = 1});
+  auto paid = names.request<purse>("ann", act{});
+  REQUIRE(eventually([&] { return events == 1; }));
+  const named_client hasty{system, first.member<purses>(), 30s};
+  for (int i = 0; i < 1'200; ++i)
+    hasty.async_request<archive>({}, "main", archive::upload{std::string(60'000, 'x')})
+        .then([seen = &events](const expected<void>& done) {
+          if (has(text_of(done), "64 MiB"))
+            *seen = 2;
+        });
+  CHECK(eventually([&] { return events == 2; }));
+  is_full.set_value();
+  CHECK(got(std::move(paid)) == 1);
+}
+
+TEST_CASE_FIXTURE(on_node, "a host sets a message aside if its reply would be narrowed") {
+  const auto serve = [](caf::event_based_actor*, const self& me) {
+    return me.behavior([](act) { return 0; }, [](hurry) { return 0; }, [](add_slowly) { return 0; },
+                       [](const add&) { return std::int64_t{5'000'000'000}; });
+  };
+  const auto part = spawn_host(system, first.member<purses>(), {kind<purse>(serve)}, {.log = {}});
+  CHECK(got(names.request<purse>("ann", add{})).error().code == errc::outcome_unknown);
+}
+
+TEST_CASE_FIXTURE(on_node, "a build with other initial values is refused, unless they vary") {
+  const auto spawn = [&] {
+    return spawn_host(system, first.member<purses>(), {kind<archive>()}, {.log = {}}).value();
+  };
+  const auto is_refused
+      = [&] { return has(first.body().guests->obstacle(), "other initial values"); };
+  const auto is_recorded = [&] {
+    return got(first.member<purses>().query(mail::read_layouts{}))->recorded.contains("archive/");
+  };
+  archive::welcome = 0;
+  archive::step = 0;
+  auto part = spawn();
+  REQUIRE(eventually(is_recorded));
+  part.stop().wait();
+  archive::welcome = 100;
+  part = spawn();
+  REQUIRE(eventually(is_refused));
+  archive::step = 1;
+  CHECK(got(names.request<archive>("main", archive::upload{})));
 }
 
 TEST_CASE_FIXTURE(on_node, "an embedded node handles no fatal signal") {

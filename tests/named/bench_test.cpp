@@ -289,15 +289,18 @@ TEST_CASE("the bench reports a reply that was narrowed") {
   CHECK(bench.request<tally>("a", add{-1}) == -1);
 }
 
-TEST_CASE("handlers on the bench reach a combined machine, its members and other names") {
+TEST_CASE("handlers on the bench reach a combined machine and its members, but no other name") {
   actor_bench<office> bench;
   REQUIRE(bench.host({asking(bench.actor(), add{4})}));
   CHECK(bench.request<tally>("a", act{}));
   CHECK(sum_of(bench, "b") == 4);
 
   REQUIRE(bench.host({asking(bench.actor<tally>("b"), add{1})}));
-  CHECK(bench.request<tally>("a", act{}));
-  CHECK(sum_of(bench, "a") == 5);
+  CHECK(bench.send<tally>("c", act{}));
+  CHECK(std::ranges::any_of(bench.warnings(), [](const std::string& line) {
+    return line.find("use me.request or me.send") != std::string::npos;
+  }));
+  CHECK(sum_of(bench, "b") == 4);
 
   REQUIRE(bench.submit(to_member<totals>(counters<>::set{"tea", 6, 1h})));
   REQUIRE(bench.host({asking(bench.actor<totals>(), counters<>::get{"tea"})}));
@@ -307,12 +310,13 @@ TEST_CASE("handlers on the bench reach a combined machine, its members and other
   CHECK(bench.query(to_member<totals>(counters<>::get{"tea"})) == 0);
 }
 
-TEST_CASE("the bench uses the member with the given tag, in its version") {
+TEST_CASE("the bench uses the member with the given tag, in the newest version") {
   actor_bench<office, old_boxes> bench;
   REQUIRE(bench.host({acting([](const auto& me) { me.set_timer("soon", act{}, 1s); })}));
   REQUIRE(bench.send<tally>("a", add{}));
   CHECK(sum_of(bench, "a") == 1);
-  CHECK_FAILS(bench.request<tally>("a", act{}), "a timer needs version 2 of mailboxes");
+  CHECK(bench.request<tally>("a", act{}));
+  CHECK(bench.query(to_member<old_boxes>(mailboxes::get_usage{})).value().delayed == 1);
 }
 
 TEST_CASE("an exception of the state machine fails all later calls of the bench") {

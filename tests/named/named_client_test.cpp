@@ -223,7 +223,8 @@ struct updating : test_support::scratch, calling {
     for (const auto& one : old)
       REQUIRE(one.wait_until([](const node_status& is) { return is.ready; }, patience));
     // A node can be ready before the roster has the versions of its new build.
-    const auto is_updated = [](const member_status& one) { return one.protocol_version >= 9; };
+    const auto is_updated
+        = [](const member_status& one) { return one.protocol_version == protocol_newest; };
     REQUIRE(old[0].wait_until(
         [&](const node_status& is) { return std::ranges::all_of(is.members, is_updated); },
         patience));
@@ -238,22 +239,15 @@ TEST_CASE_FIXTURE(updating,
                   "a cluster of the fifth release keeps its states, timers and messages") {
   resume("fifth_release.tar.gz");
   const named_client updated{system, old[1].member<logbooks>()};
-  const auto raise = [&] { REQUIRE(got(old[0].use_machine_version(2))); };
+  const auto raise = [&] { REQUIRE(got(old[0].use_protocol_version(protocol_newest))); };
   CHECK(got(updated.query<logbook>("log", logbook::read{})) == "state");
   CHECK(error_of(got(updated.send<logbook>("log", append{}, {}, "key")))
-            .starts_with("version_not_in_use: an idempotency key needs version 3"));
-  bool raises_first = false;
-  SUBCASE("a host serves in version 2") {}
-  SUBCASE("the messages wait during the update") {
-    raises_first = true;
-    raise();
-  }
+            .ends_with("run nodectl finish-update"));
   const auto part = host(old[2]);
+  raise();
   for (const auto* name : {"snapshot", "log"})
     for (std::string text; text != "state first second ring";)
       text = got(updated.wait_for_change<logbook>(name, logbook::read{}, text, patience)).value();
-  if (!raises_first)
-    raise();
   for (const auto* name : {"snapshot", "log"}) {
     for (int i = 0; i < 2; ++i)
       CHECK(got(updated.request<logbook>(name, append{"!"}, "key")) == "state first second ring!");
@@ -273,16 +267,12 @@ TEST_CASE_FIXTURE(
     updating, "a cluster of the sixth release keeps its keys, messages and submitted commands") {
   resume("sixth_release.tar.gz");
   const named_client updated{system, old[1].member<logbooks>()};
-  const auto finish_update = [&] {
-    REQUIRE(got(old[0].use_protocol_version(9)));
+  SUBCASE("the protocol raises the structure") {
+    REQUIRE(got(old[0].use_protocol_version(protocol_newest)));
+  }
+  SUBCASE("a row of the program raises it first") {
     REQUIRE(got(old[0].use_machine_version(3)));
-  };
-  CHECK(old[0].status().protocol_version == 8);
-  bool finishes_first = false;
-  SUBCASE("a host serves in the old versions") {}
-  SUBCASE("the messages wait during the update") {
-    finishes_first = true;
-    finish_update();
+    REQUIRE(got(old[0].use_protocol_version(protocol_newest)));
   }
   const auto part = host(old[2]);
   for (const auto* name : {"snapshot", "log"}) {
@@ -293,8 +283,6 @@ TEST_CASE_FIXTURE(
     CHECK(std::to_string(std::stoull(key)) == key);
     CHECK(got(updated.request<logbook>(name, append{"!"})) == "statepostpost!");
   }
-  if (!finishes_first)
-    finish_update();
   CHECK(got(updated.request<logbook>("log", append{"key"})).value().find('-') == 16);
   REQUIRE(got(updated.request<logbook>("log", append{"post"})));
   CHECK(got(updated.request<logbook>("a", append{})) == "postedpostedpostedpostedposted");

@@ -152,9 +152,17 @@ struct hosting : counts, small_cluster<office> {
     CHECK(got(boxes.submit(mailboxes::revive{aside[0].id})).value());
   }
 
-  /// Replies with the result of a request to `name`.
+  /// Replies with the result of a request to `name`, which another actor makes with a key.
   special_handler asking(const std::string& name) {
-    return [to = names.actor<diary>(name)](self_ptr self, const named<diary>& me) -> answer {
+    const auto relay = [client = names, name](const append& what) {
+      return got(client.request<diary>(name, what, idempotency_key{"relayed"})).value();
+    };
+    return promising(system.spawn<caf::detached>([=]() -> caf::behavior { return {relay}; }));
+  }
+
+  /// Replies with the result of a request to `to`.
+  static special_handler promising(const auto& to) {
+    return [to](self_ptr self, const named<diary>& me) -> answer {
       auto later = self->make_response_promise<std::string>();
       ask(self, to, patience, append{"asked"})
           .then([=](const std::string& text) mutable { later.deliver(me.state().text += text); },
@@ -213,7 +221,13 @@ TEST_CASE_FIXTURE(hosting, "a promise commits the later state, and the next mess
   auto slow = names.request<diary>("a", append{"!"});
   CHECK(write("a", ".") == "!asked.");
   CHECK(got(std::move(slow)) == "!asked");
-  CHECK(fails_with(write("b", "!"), errc::rejected, "diary/b would wait for itself"));
+}
+
+TEST_CASE_FIXTURE(hosting, "a handle refuses the message of a handler, because it has no key") {
+  const auto to = names.actor<diary>("b");
+  const auto part = host(first, diaries(promising(to)));
+  CHECK(fails_with(write("a", "!"), errc::rejected, "use me.request or me.send"));
+  CHECK(write("b", ".") == ".");
 }
 
 TEST_CASE_FIXTURE(hosting, "a delayed message survives the host that has sent it") {
@@ -346,13 +360,19 @@ TEST_CASE_FIXTURE(updating,
     return std::string{};
   });
   const auto part = spawn_host(system, old, {remind}, {.lease = 10min, .log = {}}).value();
-  SUBCASE("before a host has served") {}
-  SUBCASE("after a host has served in version 1") {
-    CHECK(fails_with(write("new", "!"), errc::outcome_unknown, "a timer needs version 2"));
-  }
-  REQUIRE(old.wait_until([](const auto& is) { return is.members.at(0).machine_version >= 2; },
-                         patience));
-  REQUIRE(got(old.use_machine_version(2)));
+  const auto waits = [](const node_status& is) {
+    return std::ranges::any_of(is.remarks, [](const std::string& one) {
+      return understudy::detail::cause_of(one) == understudy::detail::cause::host_waits;
+    });
+  };
+  REQUIRE(old.wait_until(waits, patience));
+  CHECK(old.body().guests->obstacle().empty());
+  CHECK(usage().waiting >= 4);
+  const std::vector<std::string> step{"use-protocol 12"};
+  REQUIRE(old.wait_until([&](const node_status& is) { return is.update_steps == step; }, patience));
+  REQUIRE(got(old.use_protocol_version(protocol_newest)));
+  REQUIRE(old.wait_until([&](const node_status& is) { return !waits(is); }, patience));
+  CHECK(old.status().update_steps.empty());
   REQUIRE(eventually([&] { return usage().delayed == 2; }));
   const auto aside = got(old.query(mailboxes::list_aside{})).value();
   for (const auto& one : aside.items)

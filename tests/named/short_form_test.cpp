@@ -48,20 +48,25 @@ using swapped = wallet_with<withdraw, deposit>;
 
 struct forgetful {
   static constexpr std::string_view kind_name = "forgetful";
-  static constexpr std::uint32_t machine_version = 2;
   using messages = commands<deposit>;
-  static int handle(deposit, const named<forgetful>& me) { return static_cast<int>(me.version()); }
+  [[nodiscard]] int handle(deposit) const { return bonus; }
   int balance = 0;
   int bonus = 0;
   template <class Archive> void serialize(Archive& archive) { archive(balance); }
 };
 
-struct wallets : adopted<mailboxes, 5> {};
-struct visits : as_member<1, counters<>, 2> {};
-struct grown : combined<grown, wallets, visits> {
-  using versions = version_table<adds_member<6, visits>>;
+struct newer {
+  static constexpr std::string_view kind_name = "newer";
+  static constexpr std::uint32_t machine_version = 2;
+  using messages = commands<deposit>;
+  static int handle(deposit, const named<newer>& me) { return static_cast<int>(me.version()); }
 };
-static_assert(version_of<grown> == 6);
+
+struct wallets : adopted<mailboxes> {};
+struct visits : as_member<1, counters<>> {};
+struct grown : combined<grown, wallets, visits> {
+  using versions = service_version<2, adds_member<2, visits>>;
+};
 
 // CAF must treat these structs as if understudy could not encode them.
 struct with_pointer {
@@ -141,11 +146,16 @@ TEST_CASE("a member function can block, and gets the shared objects") {
   CHECK(bench.warnings().empty());
 }
 
-TEST_CASE("one kind gives the version for all, and the bench names a forgotten field") {
+TEST_CASE("one kind gives the version for all") {
   testing::actor_bench bench;
-  REQUIRE(bench.host({kind<wallet>(1), kind<forgetful>()}));
-  CHECK(bench.request<forgetful>("ann", deposit{}) == 2);
-  CHECK(bench.warnings().at(0).find("`bonus`") != std::string::npos);
+  REQUIRE(bench.host({kind<wallet>(1), kind<newer>()}));
+  CHECK(bench.request<newer>("ann", deposit{}) == 2);
+}
+
+TEST_CASE("the bench refuses a kind with a forgotten field, and names the field") {
+  testing::actor_bench bench;
+  const auto hosted = bench.host({kind<wallet>(1), kind<forgetful>()});
+  CHECK(hosted.error().detail.find("`bonus`") != std::string::npos);
 }
 
 TEST_CASE("a change of the state outside a message is reported, and a read is not") {
@@ -193,7 +203,7 @@ TEST_CASE_FIXTURE(scene,
   const auto host = spawn_host(system, node.member<wallets>(), {kind<wallet>(1)}).value();
   CHECK(pay_in<wallet>(node.member<wallets>()) == 60);
   REQUIRE(node.wait_until([](const node_status& is) { return is.update_steps.size() == 1; }, 60s));
-  REQUIRE(node.use_machine_version(6).get());
+  REQUIRE(node.use_machine_version(2).get());
   CHECK(node.member<visits>().submit(counters<>::add{"ann", 1}).get());
 }
 

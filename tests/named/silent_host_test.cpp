@@ -101,7 +101,10 @@ TEST_CASE_FIXTURE(lighting, "the names of a silent node move long before the end
   REQUIRE(eventually([&] {
     return got(boxes.query(mailboxes::describe_name{"lamp", name})).value().retries > 0;
   }));
-  testing::crash(others[0]);
+  testing::crash(others[0]); // which proves nothing, unlike a restart of that node
+  const auto next_start = got(boxes.submit(mail::join{{1}, 10min})).value();
+  REQUIRE(got(boxes.submit(mail::introduce{next_start, {others[0].id(), 1}})));
+  REQUIRE(got(boxes.submit(mail::leave{{1}})));
   CHECK(got(std::move(checked)) == true);
 }
 

@@ -52,13 +52,21 @@ lay_cables() {
   done
 }
 
+http_token=the-token-of-the-http-port metrics_token=the-token-for-metrics
+
+# write_tokens FOLDER: creates the token files that the recipes in examples/deploy/ name.
+write_tokens() {
+  (umask 077 && echo $http_token >"$1/http.token" && echo $metrics_token >"$1/metrics.token")
+}
+
 # ask I METHOD PATH [BODY]: prints the head and the body of node I's response, if it sends any.
+# The variable `token` replaces the token of the HTTP port.
 ask() {
   timeout 30 ip netns exec "$(space_of "$1")" bash -c '
     exec 3<>/dev/tcp/127.0.0.1/8080
-    printf "%s %s HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s" \
-      "$1" "$2" "${#3}" "$3" >&3
-    cat <&3' - "$2" "$3" "${4-}" 2>/dev/null | tr -d '\r' || true
+    printf "%s %s HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n" "$1" "$2" "$4" >&3
+    printf "Connection: close\r\nContent-Length: %d\r\n\r\n%s" "${#3}" "$3" >&3
+    cat <&3' - "$2" "$3" "${4-}" "${token-$http_token}" 2>/dev/null | tr -d '\r' || true
 }
 
 # write I KEY VALUE [TIMEOUT]: returns true if node I has acknowledged the write.

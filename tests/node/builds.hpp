@@ -193,7 +193,7 @@ inline const std::vector<row> table{
     {port<grouped_fields>, false, "`count` is now `numbers`"},
     {port<added_serialize>, false, ""},
     {port<own_load>, false, "is missing"},
-    {port<forgotten_field>, false, "leaves out the field `bonus`"},
+    {port<forgotten_field>, true, "leaves out the field `bonus`"},
     {port<new_query>, false, ""},
     {port<new_alternative>, false, "shop.last: a part is new"},
     {port<marked_field>, false, ""},

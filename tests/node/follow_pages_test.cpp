@@ -40,16 +40,12 @@ namespace {
 
 struct seen_so_far {
   std::atomic<std::size_t> keys = 0;
-  std::atomic<int> warnings = 0;
   std::atomic<errc> ended = errc::none;
 };
 
 struct fixture {
   template <class M> node<M> start() {
-    const auto log = [to = seen](std::string_view line) {
-      to->warnings += line.find("such as list_all") != std::string_view::npos ? 1 : 0;
-    };
-    auto made = spawn_node<M>(system, {.name = "a", .found = true, .log = log}).value();
+    auto made = spawn_node<M>(system, {.name = "a", .found = true}).value();
     REQUIRE(made.wait_until([](const node_status& is) { return is.ready; }, patience));
     return made;
   }
@@ -79,13 +75,13 @@ TEST_CASE_FIXTURE(fixture, "a subscriber of list_all gets more keys than a page 
   follow(own, devices::list_all{});
   CHECK(eventually([&] { return seen->keys == 1'001; }));
   own.stop().wait();
-  CHECK(seen->warnings == 0);
 }
 
-TEST_CASE_FIXTURE(fixture, "the log names list_all if a subscriber gets only the first page") {
+TEST_CASE_FIXTURE(fixture, "a first page that further pages follow ends the subscription") {
   const auto own = start_with(3);
   follow(own, devices::list{.limit = 2});
-  CHECK(eventually([&] { return seen->keys == 2 && seen->warnings == 1; }));
+  CHECK(eventually([&] { return seen->ended == errc::too_large; }));
+  CHECK(seen->keys == 0);
   own.stop().wait();
 }
 
@@ -101,7 +97,8 @@ TEST_CASE_FIXTURE(fixture, "at a node without list_all, only that query fails, w
   const auto old = start<released_devices>();
   const auto client = spawn_client<devices>(system, {old}).value();
   CHECK(got(client.query(devices::list{})));
-  CHECK(got(client.query(devices::list_all{})).error().detail.ends_with("so update that node"));
+  CHECK(got(client.query(devices::list_all{})).error().detail.find("so update that node")
+        != std::string::npos);
 }
 
 TEST_CASE("follow recognizes the pages of queues, topics and mailboxes by their fields") {

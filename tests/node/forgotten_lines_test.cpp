@@ -73,7 +73,7 @@ const std::vector<row> with_counters{
     {port<raised<command<2>>>, works},
     {port<shop<no_rows, till<command<1>>>>, reported, "since = N;"},
     {port<raised<rule<2>>>, works, "", 2},
-    {port<shop<no_rows, till<rule<1>>>>, reported, "with other replies"},
+    {port<shop<no_rows, till<rule<1>>>>, refused, "with other replies"},
     {port<shop<no_rows, till<appended>>>, works},
     {port<shop<no_rows, till<alternative>>>, reported, "`card` is new"},
     {port<shop<no_rows, till<inserted>>>, refused, "`total` has moved"},
@@ -92,7 +92,7 @@ const std::vector<row> with_one_version{
     {port<shop<second, till<command<2>>>>, works},
     {port<shop<second, till<command<1>>>>, reported, "since = N;"},
     {port<shop<second, till<rule<2>>>>, works, "", 2},
-    {port<shop<second, till<rule<1>>>>, reported, "with other replies"},
+    {port<shop<second, till<rule<1>>>>, refused, "with other replies"},
     {port<shop<first, till<appended>>>, works},
     {port<shop<second, till<alternative>>>, reported, "`card` is new"},
     {port<shop<second, till<inserted>>>, refused, "the value `plain` has another number"},
@@ -166,13 +166,11 @@ struct scene {
       CHECK(started.error().detail.find(edit.text) != std::string::npos);
     if (edit.result == reported)
       CHECK(warns(edit.text));
-    // Only a changed rule replies with another number, and the rollback reports that too.
-    const bool keeps_rule = !started || buy_at(started) == 3;
+    if (started)
+      CHECK(buy_at(started) == 3);
     if (edit.result == works)
       CHECK(take_warnings() == "");
     CHECK(buy_at(restart(old)) == (started ? 4 : 3));
-    if (!keeps_rule)
-      return;
     CHECK(running.back().status().divergences.empty());
     if (edit.result != works)
       return;
@@ -251,29 +249,21 @@ TEST_CASE_FIXTURE(scene, "a new version with a member without its row neither st
   CHECK(buy_at(restart(grown, {.accept_types = true})) == 2);
 }
 
-TEST_CASE_FIXTURE(scene, "a changed rule puts snapshots off, so that the old build can return") {
+TEST_CASE_FIXTURE(scene, "a changed rule stops the node before any snapshot") {
   const auto changed = port<shop<second, till<rule<1>>>>;
   us::node_options options;
   options.core.snapshot_after_bytes = 1'000;
-  options.core.log_bytes_max = 100'000;
   for (restart(port<shop<first>>).value(); buy_at(running.back()) < 40;) {
   }
-  REQUIRE(restart(changed, options));
-  REQUIRE(warns("with other replies"));
-  for (int i = 0; i < 40; ++i)
-    buy_at(running.back());
+  CHECK(restart(changed, options).error().detail.find("--accept-replay") != std::string::npos);
+  CHECK(running.back().snapshot_now().get().error().code == us::errc::machine_stopped);
   CHECK(running.back().status().measures.snapshots() == 0);
-  SUBCASE("while the log has space") {
-    CHECK(buy_at(restart(port<shop<first>>)) == 81);
+  SUBCASE("so the previous build repairs it") {
+    CHECK(buy_at(restart(port<shop<first>>)) == 41);
   }
-  SUBCASE("until an operator asks for one") {
-    CHECK(running.back().snapshot_now().get());
-    CHECK(warns("makes the changed replies final"));
-  }
-  SUBCASE("until the log is full, and refuses no command") {
-    while (running.back().status().measures.snapshots() < 2)
-      buy_at(running.back());
-    CHECK(warns("makes the changed replies final"));
+  SUBCASE("unless one start accepts the replay") {
+    CHECK(buy_at(restart(changed, {.accept_replay = true})) == 82);
+    CHECK(buy_at(restart(changed)) == 84);
   }
 }
 
@@ -291,9 +281,15 @@ TEST_CASE_FIXTURE(scene, "an added field in a key gives a warning, but only befo
 
 TEST_CASE_FIXTURE(scene, "the status says that a version has no record") {
   const auto old = restart(port<old_shop>).value();
-  const auto a = start(port<shop<second, till<command<2>>>>, {.name = "b", .seeds = {old}}).value();
-  REQUIRE(start(port<shop<second, till<rule<2>>>>,
-                {.name = "c", .seeds = {old}, .accept_types = true}));
+  const auto durable = [&](const std::string& name) {
+    us::node_options options{.name = name, .seeds = {old}};
+    options.directory = files.make(name);
+    return options;
+  };
+  const auto a = start(port<shop<second, till<command<2>>>>, durable("b")).value();
+  auto other = durable("c");
+  other.accept_types = true;
+  REQUIRE(start(port<shop<second, till<rule<2>>>>, other));
   REQUIRE(old.leave().get());
   REQUIRE(a.use_machine_version(2).get());
   const auto now = a.wait_until([](const auto& is) { return !is.remarks.empty(); }, patience);

@@ -45,25 +45,30 @@ struct fixture : test_support::node_fixture {
   test_support::scratch disk;
 };
 
+bool has_stopped(const node_status& s) {
+  return s.trouble.code == errc::machine_stopped;
+}
+
 bool differs(const node_status& s) {
   return !s.divergences.empty();
 }
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a divergence outlasts a snapshot, and ends with the manual's remedy") {
+TEST_CASE_FIXTURE(fixture, "a member that differs stops after each start, until it is replaced") {
   const auto a = start(options("a"));
   auto durable = options("b");
   durable.directory = disk.make("b");
   auto b = start(durable, {.stock = {{"apple", 665}}});
-  CHECK(value(a.submit(inventory::restock{"apple", 1})) == 1);
-  wait(b, differs);
   REQUIRE(b.snapshot_now().get());
+  CHECK(value(a.submit(inventory::restock{"apple", 1})) == 1);
+  wait(b, has_stopped);
+  CHECK_FALSE(b.snapshot_now().get());
   b.stop().wait();
 
-  b = start(durable);
-  CHECK(apples_at(b) == 666);
-  wait(b, differs);
+  durable.seeds = {a};
+  b = nodes.emplace_back(spawn_node<inventory>(system, durable).value());
+  wait(b, has_stopped);
 
   REQUIRE(b.leave().get());
   b.ended().wait();

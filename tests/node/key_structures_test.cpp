@@ -29,15 +29,16 @@ using buckets = limiter<>;
 } // namespace key_structures_test
 
 #define KEY_TYPE(name) key_structures_test::name
-UNDERSTUDY_MESSAGES(test_key_structures, KEY_TYPE(set_key_limits), KEY_TYPE(get_key_usage),
-                    KEY_TYPE(key_usage), KEY_TYPE(texts::put), KEY_TYPE(texts::erase),
-                    KEY_TYPE(texts::touch), KEY_TYPE(written), KEY_TYPE(texts::transact),
-                    KEY_TYPE(texts::transacted), KEY_TYPE(texts::get), KEY_TYPE(texts::get::reply),
-                    KEY_TYPE(texts::list), KEY_TYPE(texts::page), KEY_TYPE(numbers::add),
-                    KEY_TYPE(counted), KEY_TYPE(numbers::set), KEY_TYPE(numbers::take_ids),
-                    KEY_TYPE(id_block), KEY_TYPE(numbers::erase_sequence), KEY_TYPE(numbers::get),
-                    KEY_TYPE(numbers::list), KEY_TYPE(numbers::page), KEY_TYPE(buckets::take),
-                    KEY_TYPE(allowance), KEY_TYPE(buckets::refill), KEY_TYPE(buckets::peek))
+UNDERSTUDY_MESSAGES_OF(test_key_structures, KEY_TYPE(set_key_limits), KEY_TYPE(get_key_usage),
+                       KEY_TYPE(key_usage), KEY_TYPE(texts::put), KEY_TYPE(texts::erase),
+                       KEY_TYPE(texts::touch), KEY_TYPE(written), KEY_TYPE(texts::transact),
+                       KEY_TYPE(texts::transacted), KEY_TYPE(texts::get),
+                       KEY_TYPE(texts::get::reply), KEY_TYPE(texts::list), KEY_TYPE(texts::page),
+                       KEY_TYPE(numbers::add), KEY_TYPE(counted), KEY_TYPE(numbers::set),
+                       KEY_TYPE(numbers::take_ids), KEY_TYPE(id_block),
+                       KEY_TYPE(numbers::erase_sequence), KEY_TYPE(numbers::get),
+                       KEY_TYPE(numbers::list), KEY_TYPE(numbers::page), KEY_TYPE(buckets::take),
+                       KEY_TYPE(allowance), KEY_TYPE(buckets::refill), KEY_TYPE(buckets::peek))
 #undef KEY_TYPE
 
 namespace key_structures_test {

@@ -16,11 +16,11 @@
 #include <variant>
 #include <vector>
 
-UNDERSTUDY_MESSAGES(test_stores, test_support::stores::add, test_support::stores::spoil,
-                    test_support::stores::borrow, test_support::stores::label,
-                    test_support::stores::count, test_support::stores::transfer,
-                    test_support::stores::company::total,
-                    understudy::change_batch<test_support::stores::store<2>>)
+UNDERSTUDY_MESSAGES_OF(test_stores, test_support::stores::add, test_support::stores::spoil,
+                       test_support::stores::borrow, test_support::stores::label,
+                       test_support::stores::count, test_support::stores::transfer,
+                       test_support::stores::company::total,
+                       understudy::change_batch<test_support::stores::store<2>>)
 
 namespace member_calls_test {
 

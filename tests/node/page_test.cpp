@@ -92,16 +92,13 @@ TEST_CASE("the viewers of an asynchronous page share one survey, and no viewer w
   CHECK_FALSE(event);
 }
 
-TEST_CASE("the page shows a member's own role, and does not call an older release silent") {
-  const cluster_survey all{.own
-                           = {.id = {1},
-                              .members = {{.id = {1}, .protocol_version = 5},
-                                          {.id = {2}, .role = role::leader, .protocol_version = 5},
-                                          {.id = {3}, .protocol_version = 2}}},
-                           .reports = {{{2}, {.role = role::follower}}}};
+TEST_CASE("the page shows a member's own role, and a member that does not reply") {
+  const cluster_survey all{
+      .own = {.id = {1}, .members = {{.id = {1}}, {.id = {2}, .role = role::leader}, {.id = {3}}}},
+      .reports = {{{2}, {.role = role::follower}}}};
   const auto members = json::parse(ui::survey_json(all, false, {})).at("members");
   CHECK(members.at(1).at("role") == "follower");
-  CHECK(members.at(2).at("health") == "unknown: older release");
+  CHECK(members.at(2).at("health") == "no reply");
 }
 
 } // namespace page_test

@@ -11,8 +11,8 @@
 #include <future>
 #include <optional>
 
-UNDERSTUDY_MESSAGES(test_accounts, test_support::accounts::transfer,
-                    test_support::accounts::balance)
+UNDERSTUDY_MESSAGES_OF(test_accounts, test_support::accounts::transfer,
+                       test_support::accounts::balance)
 
 namespace reader_test {
 

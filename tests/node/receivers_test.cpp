@@ -5,7 +5,7 @@
 
 #include <support/nodes.hpp>
 
-UNDERSTUDY_MESSAGES(receivers_test, understudy::change_batch<test_support::inventory>)
+UNDERSTUDY_MESSAGES_OF(receivers_test, understudy::change_batch<test_support::inventory>)
 
 namespace receivers_test {
 

@@ -56,7 +56,7 @@ struct larger_inventory {
 
   // The state machine receives the version before it reads a snapshot.
   template <class Archive> void serialize(Archive& archive) {
-    archive(shelf.stock);
+    archive(shelf.stock, not_stored(used, sold_out));
     if (used > 1)
       archive(sold_out);
   }
@@ -64,7 +64,7 @@ struct larger_inventory {
 
 } // namespace update_test
 
-UNDERSTUDY_MESSAGES(update_test, update_test::larger_inventory::sell_out)
+UNDERSTUDY_MESSAGES_OF(update_test, update_test::larger_inventory::sell_out)
 
 namespace update_test {
 

@@ -34,11 +34,6 @@ struct recorder {
   int calls = 0;
 };
 
-// Released parts copy these lists, and have one handler for each type.
-static_assert(puller::notices::size == 4 && puller::peer_messages::size == 1);
-static_assert(monitor::notices::size == 11 && monitor::peer_messages::size == 9);
-static_assert(forwarder::notices::size == 9 && forwarder::peer_messages::size == 3);
-
 /// Returns the `idle_wait` that a replacement of the puller receives.
 template <class Notices> interval idle_wait_with() {
   struct own : puller {
@@ -55,8 +50,8 @@ template <class Notices> interval idle_wait_with() {
 }
 
 TEST_CASE("a puller in a part idles only if it learns when queries need fresh data") {
-  CHECK(idle_wait_with<puller::notices>() == 0s);
-  CHECK(idle_wait_with<notices_of<puller>>() == puller_options{}.idle_wait);
+  CHECK(idle_wait_with<type_list<core_view, stored_through>>() == 0s);
+  CHECK(idle_wait_with<puller::notices>() == puller_options{}.idle_wait);
 }
 
 struct rig {

@@ -49,6 +49,7 @@ public:
                                        place(n.http),
                                        "--admin",
                                        place(n.admin),
+                                       "--in-memory",
                                        "--drain",
                                        "0"};
       if (i == 0)

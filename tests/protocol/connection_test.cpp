@@ -142,12 +142,6 @@ bool has_refused(const end& e) {
          && !e.it.is_introduced();
 }
 
-/// Returns true if `e` has received a refusal.
-bool was_refused(const end& e) {
-  return e.over && e.over->code == errc::stopped && e.over->detail.starts_with("not_trusted: ")
-         && !e.met;
-}
-
 /// Returns the side of n2 after n1 has presented a certificate for `names`.
 end met_with_certificate(const std::vector<std::string>& names, connection_options o,
                          peer_role role = peer_role::node) {
@@ -176,21 +170,31 @@ TEST_CASE("both ends say who they are, and then messages go either way") {
   CHECK_FALSE(p.b.over);
 }
 
-TEST_CASE("T7: a peer of an older release receives only messages that it knows") {
-  auto old = node(1);
-  old.protocol_max = 1;
-  end a{old};
+TEST_CASE("T7: a peer of the previous release is served in its version") {
+  auto previous = node(1);
+  previous.protocol_min = 1;
+  previous.protocol_max = version_min;
+  end a{previous};
   end b{node(2), {}, side::acceptor};
   exchange(a, b);
-  REQUIRE(a.it.version() == 1);
-  CHECK_FALSE(b.it.send(members_reply{}));
+  CHECK(b.it.version() == version_min);
   CHECK(b.it.send(presence{}));
   exchange(a, b);
   CHECK(a.messages.size() == 1);
-  a.receive(on_the_wire({protocol::encode(peer_message{members_reply{}})}));
-  REQUIRE(a.over);
-  CHECK(a.over->code == errc::undecodable);
-  CHECK(a.over->detail.find("version 1") != std::string::npos);
+}
+
+TEST_CASE("T7: a peer of an older release is refused, and the goodbye has the whole remedy") {
+  auto old = node(1);
+  old.protocol_min = 1;
+  old.protocol_max = version_min - 1;
+  connection own{node(2), side::acceptor, {}, instant{}};
+  connection_outbox out;
+  own.received(on_the_wire({protocol::encode(old)}), instant{}, out);
+  own.settle(instant{}, out);
+  REQUIRE(out.end);
+  CHECK(out.end->code == errc::version_unsupported);
+  CHECK(out.write.back().kind == frame_kind::goodbye);
+  CHECK(out.write.back().body.text() == "version_unsupported: " + out.end->detail);
 }
 
 TEST_CASE("nothing is sent to whom nobody knows") {
@@ -229,19 +233,6 @@ TEST_CASE("a peer whose first frame is not a hello is refused") {
   b.receive({text.begin(), text.end()});
   CHECK(b.over->detail
         == "the data is not an understudy frame: the peer may use TLS or another protocol");
-}
-
-TEST_CASE("B14: another cluster's node is told why it is refused, and nothing more") {
-  auto old = node(2, {78});
-  old.protocol_max = 2; // newer releases compare clusters once they have compared services
-  end a{node(1)};
-  end b{old};
-  exchange(a, b);
-  REQUIRE(a.over);
-  CHECK(a.over->code == errc::cluster_mismatch);
-  CHECK(b.over);
-  CHECK_FALSE(a.met);
-  CHECK(a.frames.back() == frame_kind::goodbye);
 }
 
 TEST_CASE("SEC3: peers are accepted once both have proved that they have the key") {
@@ -285,7 +276,8 @@ TEST_CASE("SEC3: another key is refused, both ends learn why, and the acceptor p
   keyed_pair p{'k', 'x'};
   CHECK(has_refused(p.b));
   CHECK(p.b.over->detail == "the peer has a different cluster key: give both the same key");
-  CHECK(was_refused(p.a));
+  CHECK(has_refused(p.a));
+  CHECK(p.a.over->detail.ends_with(p.b.over->detail));
   CHECK(std::ranges::count(p.b.frames, frame_kind::proof) == 0);
 }
 
@@ -729,25 +721,6 @@ TEST_CASE("the reply to an earlier ping does not count as new contact") {
   CHECK(both.a.it.answers() < reply);
   exchange(both.a, both.b);
   CHECK(both.a.it.answers() == reply);
-}
-
-TEST_CASE("Z8: a node's zone reaches only the peers whose version has zones") {
-  const member self{.id = {2}, .name = "n2", .zone = "east"};
-  for (const auto version : {zones_since - 1, zones_since}) {
-    auto peer = node(1);
-    peer.protocol_max = version;
-    end a{peer};
-    end b{node(2), {}, side::acceptor};
-    exchange(a, b);
-    CHECK(b.it.send(enter_request{.newcomer = self}));
-    CHECK(b.it.send(founding_report{.self = self}));
-    exchange(a, b);
-    auto received = self;
-    received.zone = version < zones_since ? "" : "east";
-    REQUIRE(a.messages.size() == 2);
-    CHECK(a.messages[0].get<enter_request>().newcomer == received);
-    CHECK(a.messages[1].get<founding_report>().self == received);
-  }
 }
 
 TEST_CASE("a node can ask to enter only under the name of its hello") {

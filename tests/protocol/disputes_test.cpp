@@ -308,34 +308,6 @@ TEST_CASE("old copies stop at one verdict, even if they have been accepting each
   CHECK(s.end_of(5) == errc::directory_copied);
 }
 
-TEST_CASE("an original of an older protocol version gets a verdict in place of an objection") {
-  fixture s{1};
-  s.start(51, {1, 2});
-  s.meet(51, 1);
-  auto older = exchange_hall::hello_of(5);
-  older.protocol_max = 5;
-  s.hall.open_at(50, older, {}, {.listed = {{1}}});
-  s.meet(50, 1);
-  CHECK(s.end_of(50) == errc::directory_copied);
-}
-
-TEST_CASE("a node is accepted again after a start with an older protocol") {
-  fixture s{1};
-  s.start(50, {1});
-  s.meet(50, 1);
-  s.hall.kill(50);
-  auto older = exchange_hall::hello_of(5);
-  older.protocol_max = 2;
-  s.hall.open_at(51, older).switchboard.send(exchange_hall::address_of(1),
-                                             encode(append_entries{.term = {7}}), s.hall.now());
-  s.meet(51, 1);
-  s.hall.kill(51);
-  s.hall.open_at(52, exchange_hall::hello_of(5), {},
-                 {.listed = {{1}, {2}, {3, {.vote = {{7}, {5}}}}}});
-  s.meet(52, 1);
-  CHECK(s.hall.wires_between(52, 1) == 1);
-}
-
 TEST_CASE("a moved node is reached once the previous owner of its address is disconnected") {
   fixture s{1};
   s.hall.at(1).switchboard.learn({}, {{{2}, {"node 2", endpoint{"host", 51, {2}}}},
@@ -402,18 +374,6 @@ TEST_CASE("a member forgets the starts of a node some time after the roster has 
   CHECK_FALSE(switchboard.records().address_of({5}).empty());
   s.hall.run_for(peer_register::unneeded_max);
   CHECK(switchboard.records().address_of({5}).empty());
-}
-
-TEST_CASE("an updated node replaces the dead connection of its start with an older protocol") {
-  fixture s{1};
-  auto older = exchange_hall::hello_of(5);
-  older.protocol_max = 2;
-  s.hall.open(older);
-  s.meet(1, 5);
-  s.hall.at(5).lives = false; // its host has lost power
-  s.start(51, {1});
-  s.meet(51, 1);
-  CHECK(s.hall.received(1, 5).size() == 1);
 }
 
 TEST_CASE("a member connects to a moved node at the address that another member has passed on") {

@@ -20,7 +20,8 @@ security::nonce some_nonce() {
   return made;
 }
 
-const hello some_node{.protocol_max = 1,
+const hello some_node{.protocol_min = 1,
+                      .protocol_max = 1,
                       .machine_version = 7,
                       .role = peer_role::node,
                       .id = {5},
@@ -75,24 +76,23 @@ TEST_CASE("both ends use the newest version that they have in common") {
   CHECK(*agree(young, old) == 3);
   young.protocol_min = 4;
   CHECK(refusal(old, young) == errc::version_unsupported);
-  CHECK(agree(old, young).error().detail
-        == "the peer supports versions 4 to 4 of the protocol, but this process 1 to 3: update the "
-           "older one");
 }
 
-TEST_CASE("B14: nodes of two clusters do not talk, and who is of none may ask") {
-  auto other = from({2});
-  other.cluster = {78};
-  CHECK(refusal(from({1}), other) == errc::cluster_mismatch);
-  other.cluster = {};
-  CHECK(refusal(from({1}), other) == errc::none);
-  CHECK(refusal(other, from({1})) == errc::none);
+TEST_CASE("a refusal names the versions of both peers, and the process to update") {
+  const hello own{.id = {1}};
+  const hello old{.protocol_min = 1, .protocol_max = 10, .id = {2}};
+  const hello future{.protocol_min = 13, .protocol_max = 14, .id = {3}};
+  CHECK(agree(own, old).error().detail
+        == "the peer supports protocol versions 1 to 10, but this process 11 to 12: first update "
+           "the peer to understudy 0.10.0");
+  CHECK(agree(own, future).error().detail
+        == "the peer supports protocol versions 13 to 14, but this process 11 to 12: update this "
+           "process, and skip no release of understudy");
 }
 
-TEST_CASE("newer releases compare services first, and then clusters") {
+TEST_CASE("B14: a hello of another cluster passes, because the services are compared first") {
   auto one = from({1});
   auto other = from({2});
-  one.protocol_max = other.protocol_max = 3;
   other.cluster = {78};
   CHECK(refusal(one, other) == errc::none);
   CHECK(check_cluster(one.cluster, other.cluster).error().detail

@@ -25,7 +25,13 @@ hello node(std::uint64_t id) {
 
 hello node_of_version(std::uint64_t id, std::uint32_t version) {
   auto made = node(id);
-  made.protocol_max = version;
+  made.protocol_min = made.protocol_max = version;
+  return made;
+}
+
+hello client(std::uint64_t id) {
+  auto made = node(id);
+  made.role = peer_role::client;
   return made;
 }
 
@@ -45,19 +51,8 @@ std::string hex_of(const bytes& data) {
 
 } // namespace
 
-TEST_CASE("before version 3 and without a key a hello is all that is said") {
-  introduction a{node(1), side::opener, {}};
-  introduction b{node_of_version(2, 2), side::acceptor, {}};
-  CHECK_FALSE(a.has_met());
-  CHECK(a.version() == 0);
-  CHECK(a.received(b.opening())->empty());
-  CHECK(a.is_complete());
-  CHECK(a.theirs().name == "n2");
-  CHECK(a.version() == 2);
-}
-
-TEST_CASE("from version 3 on both peers have to send the name of the same service") {
-  introduction a{node_of_version(1, 3), side::opener, {.service = "stock"}};
+TEST_CASE("both peers have to send the name of the same service") {
+  introduction a{client(1), side::opener, {.service = "stock"}};
   introduction b{node(2), side::acceptor, {.service = "stock"}};
   const auto by_a = *a.received(b.opening());
   REQUIRE(by_a.size() == 1);
@@ -67,7 +62,7 @@ TEST_CASE("from version 3 on both peers have to send the name of the same servic
   const auto by_b = *b.received(a.opening());
   CHECK(a.received(by_b[0])->empty());
   CHECK(a.is_complete());
-  CHECK(a.version() == 3);
+  CHECK(a.version() == version_max);
 
   introduction other{node(2), side::acceptor, {.service = "orders"}};
   REQUIRE(other.received(a.opening()));
@@ -77,6 +72,21 @@ TEST_CASE("from version 3 on both peers have to send the name of the same servic
         == failure{errc::service_mismatch,
                    "the peer belongs to the service 'stock', and this process to 'orders'"});
   CHECK_FALSE(other.is_complete());
+}
+
+TEST_CASE("two nodes with kinds must share one, unless a peer is too old to send them") {
+  const auto meet = [](std::vector<std::string> kinds, std::uint32_t newest = protocol_newest) {
+    auto hello_of_a = node(1);
+    hello_of_a.protocol_max = newest;
+    introduction a{hello_of_a, side::opener, {.service = "s", .kinds = std::move(kinds)}};
+    introduction b{node(2), side::acceptor, {.service = "s", .kinds = {"cart", "order"}}};
+    REQUIRE(b.received(a.opening()));
+    return b.received(a.received(b.opening()).value().at(0));
+  };
+  CHECK(meet({"device"}).error().code == errc::service_mismatch);
+  CHECK(meet({"device", "order"}));
+  CHECK(meet({}));
+  CHECK(meet({"device"}, protocol_oldest));
 }
 
 TEST_CASE("an invalid service name is refused") {
@@ -93,7 +103,7 @@ TEST_CASE("an invalid service name is refused") {
 }
 
 TEST_CASE("with a key the opener proves it first, and nobody names its service before") {
-  introduction a{node_of_version(1, 3), side::opener, with_key()};
+  introduction a{client(1), side::opener, with_key()};
   introduction b{node(2), side::acceptor, with_key()};
   const auto by_a = *a.received(b.opening());
   const auto nothing = *b.received(a.opening());
@@ -112,10 +122,10 @@ TEST_CASE("with a key the opener proves it first, and nobody names its service b
   CHECK_FALSE(a.is_complete());
   CHECK(a.received(by_b[1])->empty());
   CHECK(a.is_complete());
-  CHECK(a.version() == 3);
+  CHECK(a.version() == version_max);
 }
 
-TEST_CASE("from version 4 on two nodes wait until both have accepted the other's starts") {
+TEST_CASE("two nodes wait until both have accepted the other's starts") {
   const start_report of_a{{.listed = {{.number = 5}}}, "tcp:a:1/1"};
   introduction a{node(1), side::opener, {}, of_a};
   introduction b{node(2), side::acceptor, {}};
@@ -156,9 +166,7 @@ TEST_CASE("a node learns why its starts are refused") {
 }
 
 TEST_CASE("a client shows no starts") {
-  auto client = node(1);
-  client.role = peer_role::client;
-  introduction a{client, side::opener, {}};
+  introduction a{client(1), side::opener, {}};
   introduction b{node(2), side::acceptor, {}};
   const auto by_b = *b.received(a.opening());
   REQUIRE(by_b.size() == 1);

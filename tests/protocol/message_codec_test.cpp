@@ -128,9 +128,10 @@ TEST_CASE("the additions of version 2 keep their encoding") {
 }
 
 TEST_CASE("the additions of version 3 keep their encoding") {
-  introduction one{{.protocol_max = 3, .id = {1}}, security::side::opener, {.service = "stock"}};
+  introduction one{{.role = protocol::peer_role::client, .id = {1}},
+                   security::side::opener,
+                   {.service = "stock"}};
   check_golden("version_3.txt", *one.received(protocol::encode(hello{.id = {2}})));
-  CHECK(protocol::version_of(frame_kind::service) == 3);
 }
 
 TEST_CASE("the additions of version 4 keep their encoding") {
@@ -151,8 +152,6 @@ TEST_CASE("the additions of version 4 keep their encoding") {
   CHECK(decode_start_report(samples[0]) == shown);
   CHECK(decode_verdict(samples[1]).error() == failure{errc::directory_copied, "a copy"});
   CHECK(decode_peer_news(samples[2])->others.front() == known);
-  for (const auto& f : samples)
-    CHECK(protocol::version_of(f.kind) == 4);
 }
 
 TEST_CASE("settings without a lease are what they were before there was one") {
@@ -267,8 +266,6 @@ TEST_CASE("the frames about starts that version 6 has added keep their encoding"
   check_golden("version_6_starts.txt", samples);
   CHECK(decode_verdict(samples[0]).error() == why);
   CHECK(decode_outlived(samples[1]) == outlived);
-  for (const auto& f : samples)
-    CHECK(protocol::version_of(f.kind) == 6);
 }
 
 TEST_CASE("the messages of version 6 keep their bytes") {
@@ -279,6 +276,7 @@ TEST_CASE("the messages of version 6 keep their bytes") {
 
 TEST_CASE("the zones of version 6 keep their bytes") {
   auto in = test_support::zoned("AB");
+  in.protocol_version = in.members[0].protocol_version = in.members[1].protocol_version = 6;
   in.leader_zone = "b";
   in.zone_failures = {{"c", 2, {interval{3}}}};
   const enter_reply reply{.roster = {{4}, std::make_shared<const configuration>(in)}};
@@ -297,7 +295,20 @@ TEST_CASE("zones are refused in a configuration of an older version, and if they
   CHECK_FALSE(decode({frame_kind_of<enter_request>, wire::encode(enter_request{}, std::string{})}));
 }
 
-TEST_CASE("the tails of version 7 keep their bytes, and older peers receive none") {
+TEST_CASE("a founder reports the request for a bootstrap after its zone, even an empty one") {
+  for (const std::string zone : {"", "east"}) {
+    const founding_report report{.self = {.id = {1}, .zone = zone}, .bootstraps = true};
+    const auto body = wire::encode(report, zone, true);
+    const auto read = decode({frame_kind_of<founding_report>, body}).value();
+    CHECK(read.get<founding_report>().bootstraps);
+    CHECK(there_and_back(report).bootstraps);
+    CHECK(there_and_back(report).self.zone == zone);
+  }
+  CHECK_FALSE(
+      decode({frame_kind_of<founding_report>, wire::encode(founding_report{}, std::string{})}));
+}
+
+TEST_CASE("the tails of version 7 keep their bytes") {
   const request ordered{.id = {1}, .body = command{}, .follows = {2}};
   const std::vector<peer_message> all{
       pull_reply{.trails = interval{3}},
@@ -312,13 +323,12 @@ TEST_CASE("the tails of version 7 keep their bytes, and older peers receive none
     const auto whole = protocol::encode(m);
     const auto plain = m.visit([](const auto& one) { return wire::encode(one); });
     CHECK(whole.body.size() > plain.size());
-    CHECK(for_version(7, whole) == whole);
-    CHECK(for_version(6, whole).body == plain);
   }
 }
 
 TEST_CASE("temporary pins and relayed entries of version 7 keep their bytes") {
-  const member who{.id = {1}, .pinned = true, .zone = "a", .pin_is_temporary = true};
+  const member who{
+      .id = {1}, .pinned = true, .protocol_version = 1, .zone = "a", .pin_is_temporary = true};
   const relayed asked{.what = enter_request{.newcomer = who}};
   check_golden("version_7_members.txt",
                std::vector<peer_message>{asked, relayed{.what = enter_reply{}}});

@@ -427,28 +427,25 @@ TEST_CASE("a stranger that has proved nothing tells of no cluster") {
   }
 }
 
-TEST_CASE("a node that names no service is admitted as long as the roster has such nodes") {
+TEST_CASE("a seed or a member without a common protocol version is reported as a refusal") {
+  exchange_hall hall{19};
   auto old = exchange_hall::hello_of(2);
-  old.protocol_max = 2;
-  for (const std::uint32_t oldest : {2u, 3u}) {
-    CAPTURE(oldest);
-    exchange_hall hall{19};
-    hall.open(1, running("stock"))
-        .switchboard.learn({5}, {{member_id{1}, {"node 1", std::nullopt, 3}},
-                                 {member_id{3}, {"node 3", std::nullopt, oldest}}});
-    hall.open(old);
-    hall.send(2, exchange_hall::address_of(1));
-    auto known = exchange_hall::hello_of(3); // a member that was started again as an older build
-    known.protocol_max = 2;
-    hall.open(known);
-    hall.send(3, exchange_hall::address_of(1));
-    hall.run_for(10ms);
-    CHECK(hall.received(1, 2).size() == (oldest == 2 ? 1 : 0));
-    CHECK(hall.received(1, 3).size() == 1);
-    if (oldest == 3)
-      CHECK(hall.at(1).complaints.at(0).find("version_unsupported: node node 2")
-            != std::string::npos);
+  old.protocol_min = 1;
+  old.protocol_max = version_min - 1;
+  hall.open(1);
+  hall.open(old);
+  auto to = exchange_hall::seed_at(2);
+  SUBCASE("a seed") {}
+  SUBCASE("a member") {
+    to = exchange_hall::address_of(2);
   }
+  hall.send(1, to);
+  hall.run_for(10ms);
+  REQUIRE_FALSE(hall.at(1).refused.empty());
+  CHECK(hall.at(1).refused[0].first == to);
+  CHECK(hall.at(1).refused[0].second.code == errc::version_unsupported);
+  CHECK(hall.at(1).complaints.at(0).find(release_of_oldest_protocol) != std::string::npos);
+  CHECK(hall.received(2, 1).empty());
 }
 
 TEST_CASE("T6: a peer with a member's id must have that member's name") {
@@ -577,9 +574,8 @@ TEST_CASE("a member that has moved is tried at its new address until the roster 
   const auto moved = exchange_hall::hello_of(2);
   hall.open_at(20, moved, {}, {.listed = {{.number = 1}}});
   const auto roster_at = [](std::uint16_t port) {
-    return std::map<member_id, known_member>{
-        {{1}, {"node 1", exchange_hall::address_of(1), version_max}},
-        {{2}, {"node 2", endpoint{"host", port, {2}}, version_max}}};
+    return std::map<member_id, known_member>{{{1}, {"node 1", exchange_hall::address_of(1)}},
+                                             {{2}, {"node 2", endpoint{"host", port, {2}}}}};
   };
   hall.send(20, exchange_hall::address_of(1));
   hall.run_for(2s); // the roster is not known yet

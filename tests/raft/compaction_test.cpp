@@ -251,20 +251,12 @@ TEST_CASE("a large snapshot in a file causes a warning only if a member would ke
   options.volatile_log = false;
   options.snapshot_bytes_max = 9;
   auto roster = made_of({1, 2}, {1});
-  for (auto& one : roster.members) {
+  for (auto& one : roster.members)
     one.durable = true;
-    one.protocol_version = pull_streams_since;
-  }
   std::size_t warnings = 0;
-  SUBCASE("all members stream") {
-    roster.members[0].protocol_version = pull_streams_since + 1;
-  }
+  SUBCASE("all members stream") {}
   SUBCASE("a member has no disk") {
     roster.members[1].durable = false;
-    warnings = 1;
-  }
-  SUBCASE("a member has a release that cannot stream") {
-    roster.members[1].protocol_version = pull_streams_since - 1;
     warnings = 1;
   }
   bench b{options};
@@ -463,12 +455,9 @@ TEST_CASE("a snapshot that the replica puts off is no failure, and waits for its
   b.grow_to(190);
   b.now += 1h;
   CHECK(request() == std::nullopt);
-  SUBCASE("which an operator ends") {
-    b.rule.order({1});
-  }
-  SUBCASE("which the limit of the log ends") {
-    b.grow_to(200);
-  }
+  b.rule.order({1});
+  CHECK(request() == std::nullopt);
+  b.grow_to(200); // the log reaches its limit without the awaited entry
   CHECK(request() == false);
   CHECK_FALSE(b.state.log_is_full);
   b.taken();
@@ -477,31 +466,16 @@ TEST_CASE("a snapshot that the replica puts off is no failure, and waits for its
   CHECK(request() == true);
 }
 
-TEST_CASE("a snapshot that waits after a changed rule begins while it still fits on the disk") {
-  constexpr std::uint64_t reserve = (128 << 20) + 2 * 150 * 64;
+TEST_CASE("a request for a snapshot outlasts the replay that puts it off") {
   bench b{often()};
   outbox out;
-  const auto asks_with = [&](std::uint64_t free_bytes) {
-    b.state.durable.flush({}, out);
-    b.state.durable.confirmed({.write = b.state.durable.covering(), .free_bytes = free_bytes}, {},
-                              out);
-    return b.asks();
-  };
+  b.rule.order({1});
   REQUIRE(b.asks());
   b.rule.on(not_written{.waits_for = {110}}, b.state, b.now, out);
-  SUBCASE("although a replay may still end") {
-    for (std::uint64_t index = 101; index <= 110; ++index)
-      b.state.append(entry_of(index, 1));
-    CHECK_FALSE(asks_with(0));
-  }
-  SUBCASE("even if the state has grown with the log") {
-    b.grow_to(110);
-    REQUIRE(asks_with(reserve));
-    b.rule.on(not_written{.waits_for = {UINT64_MAX}}, b.state, b.now, out);
-    CHECK_FALSE(asks_with(reserve));
-    b.grow_to(160);
-    CHECK(asks_with(reserve));
-  }
+  b.rule.consider(b.state, b.now, out);
+  CHECK(out.notices.empty());
+  b.grow_to(110);
+  CHECK(b.asks());
 }
 
 TEST_CASE("on a small disk a snapshot begins before it is due") {
@@ -515,6 +489,11 @@ TEST_CASE("on a small disk a snapshot begins before it is due") {
   REQUIRE_FALSE(b.asks());
   SUBCASE("if the state may outgrow the free space") {
     report({.write = b.state.durable.covering(), .free_bytes = 1'000});
+    CHECK(b.asks());
+  }
+  SUBCASE("if the log is in its reserve") {
+    report(
+        {.write = b.state.durable.covering(), .free_bytes = 1 << 20, .space = log_space::reserve});
     CHECK(b.asks());
   }
   SUBCASE("if the log waits, and again if that snapshot has freed too little") {

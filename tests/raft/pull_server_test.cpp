@@ -171,6 +171,17 @@ TEST_CASE("an answer is no larger than either side wants") {
   CHECK(s.serve()->entries.size() == 1);
 }
 
+TEST_CASE("a node whose state is wrong serves entries, but no snapshot") {
+  source s;
+  s.state.image = std::make_shared<snapshot>(snapshot{.at = {{6}, {2}}, .image = bytes{"0123"}});
+  s.state.log.compact_through({5});
+  s.state.is_wrong = true;
+  s.ask({{4}, {1}});
+  CHECK(s.serve()->verdict == pull_verdict::refused);
+  s.ask({{5}, {2}});
+  CHECK(s.serve()->verdict == pull_verdict::entries);
+}
+
 TEST_CASE("N7: a snapshot that is half sent is sent to its end, whatever is taken meanwhile") {
   source s{{.snapshot_chunk_bytes = 4}};
   const auto take = [&](std::uint64_t through, const char* text) {

@@ -59,21 +59,6 @@ struct unwritable_diary : diary {
   }
 };
 
-/// A diary that takes a level of the archive for each note.
-struct nested_diary : diary {
-  struct page {
-    std::size_t left = 0;
-    template <class Archive> void serialize(Archive& archive) {
-      if (left > 0)
-        archive(page{left - 1});
-    }
-  };
-  template <class Archive> void serialize(Archive& archive) {
-    archive(notes);
-    archive(page{notes.size()});
-  }
-};
-
 const member founder{.id = {9}, .name = "i", .start = 4};
 
 /// The log of a member of 1 (its voter), 2 and 3. Session 2 is a client's.
@@ -218,6 +203,15 @@ TEST_CASE("a later recovery begins above all that an earlier one can have append
   }
 }
 
+TEST_CASE("an older backup that is restored last begins above all earlier restores") {
+  const old_log monday;
+  auto newest = monday.left;
+  for (int day = 0; day < 3; ++day)
+    newest.kept = refounded(newest, some_day + std::chrono::days{day});
+  CHECK(refounded(monday.left, some_day + std::chrono::days{3}).base->at.index
+        > newest.last().index + 1'000'000);
+}
+
 TEST_CASE("a host whose clock is not set recovers nothing") {
   const auto made = refound(old_log{}.left, founder, {55}, make_port<diary>(), {});
   REQUIRE_FALSE(made);
@@ -316,53 +310,41 @@ TEST_CASE("a machine that cannot apply the log founds nothing") {
   CHECK(made.error().detail.find("nodectl rescue --before 3") != std::string::npos);
 }
 
-TEST_CASE("a recovery raises the protocol version only for a state that needs the depth") {
-  auto newer = founder;
-  newer.protocol_version = deep_states_since;
-  old_log log;
-  const auto made = [&](const member& by) {
-    return refound(log.left, by, {55}, make_port<nested_diary>(), some_day);
-  };
-  CHECK(made(newer).value().base->members.content->protocol_version == 1);
-  for (std::uint64_t i = 1; i <= 64; ++i)
-    log.note(i, "a");
-  CHECK(made(newer).value().base->members.content->protocol_version == deep_states_since);
-  CHECK(made(founder).error().detail.ends_with("use-protocol 8"));
-}
-
 TEST_CASE("remains without a cluster cannot found a new cluster") {
   const auto made = refound(remains{.node = {2}}, founder, {55}, make_port<diary>());
   REQUIRE_FALSE(made);
   CHECK(made.error().code == errc::invalid_option);
 }
 
-TEST_CASE("the new cluster keeps the protocol version in use, which its founder must know") {
-  auto updated = founder;
-  updated.protocol_version = 6;
+TEST_CASE("the new cluster raises an old protocol version, and keeps one that it can serve") {
   old_log log;
-  const auto in_use = [&](const member& who) {
+  const auto in_use_after = [&](std::uint32_t stored, const member& who) {
+    auto members = *log.left.members().content;
+    members.protocol_version = stored;
+    log.add(std::make_shared<const configuration>(members));
     return refound(log.left, who, {55}, make_port<diary>()).map([](const recovered_state& made) {
       return made.base->members.content->protocol_version;
     });
   };
-  CHECK(in_use(updated) == 1u);
-  auto members = *log.left.members().content;
-  members.protocol_version = 6;
-  log.add(std::make_shared<const configuration>(members));
-  CHECK(in_use(updated) == 6u);
-  CHECK(in_use(founder).error().code == errc::version_unsupported);
+  log.left.kept.entries.clear();
+  auto first = made_of({1}, {1});
+  first.protocol_version = 1;
+  log.left.kept.entries.push_back(entry_of(1, 1, first));
+  for (const std::uint32_t stored : {1U, 6U, 10U, protocol_oldest})
+    CHECK(in_use_after(stored, founder) == protocol_oldest);
+  CHECK(in_use_after(protocol_newest, founder) == protocol_newest);
+  auto previous = founder;
+  previous.protocol_version = protocol_oldest;
+  CHECK(in_use_after(protocol_newest, previous).error().code == errc::version_unsupported);
 }
 
-TEST_CASE("the new cluster has its founder's zone if the version allows, and the leader's zone") {
+TEST_CASE("the new cluster has its founder's zone, and the leader's zone") {
   auto placed = founder;
-  placed.protocol_version = zones_since;
   placed.zone = "east";
   old_log log;
   const auto first
       = [&] { return *refound(log.left, placed, {55}, make_port<diary>())->base->members.content; };
-  CHECK_FALSE(first().mentions_zones());
   auto members = *log.left.members().content;
-  members.protocol_version = zones_since;
   members.leader_zone = "west";
   members.zone_failures = {{"east", 3}};
   log.add(std::make_shared<const configuration>(members));

@@ -5,6 +5,7 @@
 #include <understudy/recovery/remains_encoder.hpp>
 #include <understudy/recovery/remains_image.hpp>
 #include <understudy/storage/store_in.hpp>
+#include <understudy/wire/codec.hpp>
 
 #include <doctest/doctest.h>
 
@@ -42,6 +43,7 @@ remains remains_with(std::size_t image_bytes, std::uint64_t entries, std::size_t
     text[i] = static_cast<char>('a' + i / 1'000 % 23);
   const bytes image{text};
   const auto members = std::make_shared<configuration>(made_of({2}, {2}));
+  members->protocol_version = members->members[0].protocol_version = 1; // as in the pinned file
   remains all{.node = {2}, .runs = true, .committed = {8}};
   all.taken += std::chrono::seconds{1'800'000'000};
   all.kept.vote = {{4}, {2}};
@@ -61,13 +63,21 @@ remains large() {
   return remains_with(3 * piece_bytes, 30, 100'000);
 }
 
-std::string file_of(const remains& what, remains_version version = remains_version::second) {
-  std::string all;
-  REQUIRE(remains_encoder::of(what, version).value().write_all([&](const bytes& part) {
-    all += part.text();
-    return expected<void>{};
-  }));
-  return all;
+std::string file_of(const remains& what) {
+  return std::string{encode_remains(what).text()};
+}
+
+/// Returns the file in version 1, which has no date and one checksum. tests/releases/ has real
+/// ones.
+std::string first_version_of(const remains& what) {
+  const auto file = file_of(what);
+  const auto pieces = file.substr(16, file.size() - 16 - 8);
+  std::string content;
+  for (std::size_t at = 0; at < pieces.size(); at += piece_bytes + 8)
+    content += pieces.substr(at, std::min(piece_bytes, pieces.size() - at - 8));
+  content.erase(0, 8);
+  const auto checksum = wire::encode(digest_of(std::as_bytes(std::span{content})));
+  return std::string{detail::remains_magic}.append(checksum.text()) + content;
 }
 
 expected<remains> decoded(const std::string& file) {
@@ -90,7 +100,7 @@ void check_same(const remains& found, const remains& whole) {
   CHECK(found.last() == whole.last());
   CHECK(found.members().index == whole.members().index);
   CHECK(entry_reader{found}.count() == whole.kept.entries.size());
-  CHECK(encode_remains(found) == encode_remains(whole));
+  CHECK(first_version_of(found) == first_version_of(whole)); // without their dates
   const auto loaded = found.loaded().value();
   CHECK(loaded.kept.base->image == whole.kept.base->image);
   CHECK(std::ranges::equal(loaded.kept.entries, whole.kept.entries,
@@ -133,6 +143,17 @@ TEST_CASE("each prefix and each changed byte of a small file is refused") {
   CHECK(says(fault_of("understudy rem 3" + whole.substr(16)), "unknown version"));
 }
 
+TEST_CASE("version 1 of the file is read, and refused after any change") {
+  const auto whole = first_version_of(small());
+  check_same(decoded(whole).value(), small());
+  for (std::size_t i = 0; i < whole.size(); ++i) {
+    fault_of(whole.substr(0, i));
+    auto changed = whole;
+    changed[i] = static_cast<char>(changed[i] ^ 1 << i % 8);
+    fault_of(changed);
+  }
+}
+
 TEST_CASE("a content may end anywhere in a piece") {
   const auto others = file_of(remains_with(100'000, 0, 0)).size() - 100'000 - 32;
   for (const auto content : {piece_bytes - 1, piece_bytes, piece_bytes + 1}) {
@@ -160,7 +181,7 @@ TEST_CASE("a damaged, missing or foreign piece is named") {
 TEST_CASE("files of both versions keep their data out of memory, and notice later changes") {
   const test_support::scratch disk;
   const auto path = disk.path("backup");
-  REQUIRE(keep_remains(encode_remains(large()).view(), path));
+  std::ofstream{path, std::ios::binary} << first_version_of(large());
   SUBCASE("version 1") {}
   SUBCASE("version 2") {
     REQUIRE(save_remains(open_remains(path).value(), path, if_exists::replace));
@@ -176,7 +197,6 @@ TEST_CASE("files of both versions keep their data out of memory, and notice late
   std::fstream{path, std::ios::in | std::ios::out}.seekp(2'000'000) << "other";
   CHECK(says(found.loaded().error().detail, "damaged"));
   CHECK(encode_remains(found).empty());
-  CHECK_FALSE(keep_remains({}, disk.path("copy")));
   CHECK_FALSE(save_remains(found, disk.path("copy")));
   CHECK(std::distance(std::filesystem::directory_iterator{disk.path()}, {}) == 1);
 }
@@ -186,10 +206,9 @@ TEST_CASE("a sender that cannot read its data passes the reason on") {
   broken.stored.push_back({{8}, {8}, 1, []() -> expected<std::vector<entry>> {
                              return fail(errc::storage_damaged, "segment-1 has changed");
                            }});
-  CHECK_FALSE(remains_encoder::of(broken, remains_version::first));
-  auto parts = remains_encoder::of(broken).value();
+  remains_encoder parts{broken};
   std::string sent{parts.next()->text()};
-  sent += parts.failure_mark(parts.next().error()).text();
+  sent += remains_encoder::failure_mark(parts.next().error()).text();
   CHECK(parts.next()->empty());
   CHECK(fault_of(sent).ends_with("its sender failed: segment-1 has changed"));
 }

@@ -103,27 +103,26 @@ TEST_CASE("entries that do not follow on are no remains") {
 TEST_CASE("a path is that of a file, or of a node's directory, and errors name it") {
   const test_support::scratch disk;
   const auto file = disk.path("left");
-  CHECK(remains_at(file).error().code == errc::storage_missing);
+  CHECK(open_remains(file).error().code == errc::storage_missing);
   write(file, encode_remains(some_remains()).view());
-  const auto read = remains_at(file);
+  const auto read = open_remains(file);
   REQUIRE_MESSAGE(read, read.error().detail);
-  check_same(some_remains(), *read);
+  check_same(some_remains(), read->loaded().value());
   write(file, std::as_bytes(std::span{std::string_view{"something else entirely, and long"}}));
-  CHECK(remains_at(file).error().detail == file + ": this is not a remains file or a backup");
-  CHECK(remains_at(disk.make("empty")).error().code == errc::storage_missing);
+  CHECK(open_remains(file).error().detail == file + ": this is not a remains file or a backup");
+  CHECK(open_remains(disk.make("empty")).error().code == errc::storage_missing);
   REQUIRE(::mkfifo(disk.path("pipe").c_str(), 0600) == 0);
-  CHECK(remains_at(disk.path("pipe")).error().code == errc::storage_failed);
+  CHECK(open_remains(disk.path("pipe")).error().code == errc::storage_failed);
 }
 
 TEST_CASE("remains are saved whole to a new file, and never overwrite a file") {
   const test_support::scratch disk;
-  const auto image = encode_remains(some_remains());
   const auto file = disk.path("left");
-  REQUIRE(keep_remains(image.view(), file));
-  check_same(some_remains(), remains_at(file).value());
-  CHECK(keep_remains(image.view(), file).error().code == errc::storage_foreign);
-  CHECK(keep_remains(image.view(), disk.make("directory")).error().code == errc::storage_foreign);
-  CHECK(keep_remains(image.view(), disk.path("no/where")).error().code == errc::storage_missing);
+  REQUIRE(save_remains(some_remains(), file));
+  check_same(some_remains(), open_remains(file).value().loaded().value());
+  CHECK(save_remains(some_remains(), file).error().code == errc::storage_foreign);
+  CHECK(save_remains(some_remains(), disk.make("directory")).error().code == errc::storage_foreign);
+  CHECK(save_remains(some_remains(), disk.path("no/where")).error().code == errc::storage_missing);
   CHECK(std::filesystem::status(file).permissions()
         == (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
 }
@@ -131,16 +130,15 @@ TEST_CASE("remains are saved whole to a new file, and never overwrite a file") {
 TEST_CASE("only a regular file is replaced, privately and without leftovers") {
   namespace fs = std::filesystem;
   const test_support::scratch disk;
-  const auto image = encode_remains(some_remains());
   const auto file = disk.path("old");
   write(file, {});
   fs::permissions(file, fs::perms::all);
-  REQUIRE(keep_remains(image.view(), file, if_exists::replace));
-  check_same(some_remains(), remains_at(file).value());
+  REQUIRE(save_remains(some_remains(), file, if_exists::replace));
+  check_same(some_remains(), open_remains(file).value().loaded().value());
   CHECK(fs::status(file).permissions() == (fs::perms::owner_read | fs::perms::owner_write));
   fs::create_symlink(file, disk.path("link"));
   for (const auto& other : {disk.path("link"), disk.make("directory")})
-    CHECK(keep_remains(image.view(), other, if_exists::replace).error().code
+    CHECK(save_remains(some_remains(), other, if_exists::replace).error().code
           == errc::storage_foreign);
   CHECK(std::distance(fs::directory_iterator{disk.path()}, {}) == 3);
 }
@@ -148,7 +146,7 @@ TEST_CASE("only a regular file is replaced, privately and without leftovers") {
 TEST_CASE("remains are never written to the directory of a running node") {
   const test_support::scratch disk;
   const auto held = storage::posix_directory::open(disk.path(), storage::access::hold);
-  CHECK(keep_remains({}, disk.path("left")).error().code == errc::storage_in_use);
+  CHECK(save_remains(some_remains(), disk.path("left")).error().code == errc::storage_in_use);
   CHECK(std::filesystem::is_empty(disk.path()));
 }
 

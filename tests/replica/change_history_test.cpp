@@ -45,6 +45,17 @@ expected<watched> read(change_history& all, log_index from, std::size_t bytes_ma
 
 } // namespace
 
+TEST_CASE("a purge removes the changes up to its index, and a later watcher misses none") {
+  auto all = filled(1 << 20, 1'000);
+  all.purge({701});
+  CHECK(read(all, {700}).error().code == errc::history_lost);
+  const auto raw = all.read({.from = {702}, .bytes_max = 1 << 20}, {1'005}).value();
+  CHECK(raw.text().find("700") == std::string_view::npos);
+  CHECK(read(all, {702}).value().changes.size() == 150);
+  all.purge({1'005});
+  CHECK(read(all, {1'001}).value().changes.empty());
+}
+
 TEST_CASE("small replies together have each change once, from any index") {
   auto all = filled(1 << 20, 1'000);
   for (std::uint64_t begin = 1; begin < 500; begin += 71) {

@@ -140,7 +140,11 @@ private:
 /// A log that grows; the first entry is the founding configuration.
 class log_book {
 public:
-  log_book() { add(roster_of({1})); }
+  explicit log_book(std::uint32_t protocol = protocol_newest) {
+    auto first = *roster_of({1});
+    first.protocol_version = protocol;
+    add(std::make_shared<const configuration>(first));
+  }
 
   template <class T> log_index add(T what, std::int64_t ms = 0) {
     const log_index index{entries_.size() + 1};
@@ -885,16 +889,14 @@ struct frozen_deep_machine : deep_machine {
 };
 
 /// Writes and loads a snapshot. Returns the reason for a failure.
-template <class M> std::string snapshot_trouble(int levels, std::uint32_t protocol) {
+template <class M> std::string snapshot_trouble(int levels) {
   M machine;
   machine.next = chain::of_levels(levels).next;
   replica writer{make_port(std::move(machine))};
   outbox out;
   auto first = log_book{}.all();
   writer.on(first, {}, out);
-  take_snapshot order{{{1},
-                       std::make_shared<const configuration>(
-                           configuration{.cluster = {1}, .protocol_version = protocol})}};
+  take_snapshot order{{{1}, std::make_shared<const configuration>(configuration{.cluster = {1}})}};
   writer.on(order, {}, out);
   if (const auto* frozen = out.notices.back().as<write_down>()) {
     auto job = *frozen;
@@ -915,11 +917,8 @@ template <class M> std::string snapshot_trouble(int levels, std::uint32_t protoc
 
 TEST_CASE_TEMPLATE("a snapshot is only as deep as all members can load", M, deep_machine,
                    frozen_deep_machine) {
-  CHECK(snapshot_trouble<M>(64, 7) == "");
-  CHECK(snapshot_trouble<M>(66, 7)
-        == "values are nested more than 64 levels deep; more levels need use-protocol 8");
-  CHECK(snapshot_trouble<M>(4'096, 8) == "");
-  CHECK(snapshot_trouble<M>(4'098, 8) == "values are nested more than 4096 levels deep");
+  CHECK(snapshot_trouble<M>(4'096) == "");
+  CHECK(snapshot_trouble<M>(4'098) == "values are nested more than 4096 levels deep");
 }
 
 TEST_CASE("a reply that is nested too deep fails only its caller") {
@@ -1082,7 +1081,7 @@ TEST_CASE("R10: fed by log, by snapshots or by both, replicas are equal at equal
 }
 
 TEST_CASE("a retry reports the entry that applied its command, from protocol version 6 on") {
-  log_book log;
+  log_book log{1};
   const auto old_command = log.restock("apple", 1);
   auto updated = *roster_of({1});
   updated.protocol_version = 6;
@@ -1108,7 +1107,7 @@ TEST_CASE("a retry reports the entry that applied its command, from protocol ver
 }
 
 TEST_CASE("replicas with different replies find the range, and every release has the same digest") {
-  log_book log;
+  log_book log{1};
   log.restock("apple", 3);
   const auto sample_of = [&](bench& b) {
     b.give(log.all());

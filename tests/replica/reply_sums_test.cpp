@@ -116,18 +116,14 @@ TEST_CASE_FIXTURE(directory,
   CHECK(run(0, {1, 3}).size() == 1);
 }
 
-TEST_CASE_FIXTURE(directory, "a snapshot is in doubt during a replay, and after a changed reply") {
+TEST_CASE_FIXTURE(directory, "a snapshot is in doubt until the replay's last mark is compared") {
   run(0, {1});
-  for (const int reply : {1, 2}) {
-    detail::reply_sums sums{marks};
-    CHECK(sums.doubted_until() == log_index{1});
-    sums.begin_entry();
-    sums.add(wire::encode(reply));
-    CHECK(sums.end_entry({1}).has_value() == (reply == 2));
-    CHECK(sums.doubted_until() == log_index{reply == 2 ? UINT64_MAX : 0});
-    CHECK(sums.mark_snapshot() == (reply == 2));
-    CHECK(sums.doubted_until() == log_index{});
-  }
+  detail::reply_sums sums{marks};
+  CHECK(sums.doubted_until() == log_index{1});
+  sums.begin_entry();
+  sums.add(wire::encode(1));
+  CHECK_FALSE(sums.end_entry({1}));
+  CHECK(sums.doubted_until() == log_index{});
 }
 
 TEST_CASE_FIXTURE(directory, "the number of marks has a limit") {

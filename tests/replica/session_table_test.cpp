@@ -74,6 +74,15 @@ std::uint64_t seed_of_run() {
 
 } // namespace
 
+TEST_CASE("C6: the retry of a command whose reply is purged is not applied") {
+  auto d = with_session();
+  REQUIRE(d.run(request({7}, 1), "secret"));
+  d.table.purge({1});
+  CHECK(d.table.find({7})->replies.stored_bytes() == 0);
+  CHECK(code_of(d.run(request({7}, 1))) == errc::reply_too_large);
+  CHECK(d.applied == 1);
+}
+
 TEST_CASE("C6: a command is applied once, and its retry gets the stored reply") {
   auto d = with_session();
   CHECK(d.run(request({7}, 1), "first").value() == text("first"));
@@ -609,6 +618,7 @@ TEST_CASE(
 
 TEST_CASE("a member's resumed session closes the previous one, and ends with the member") {
   auto roster = roster_of({1, 2});
+  roster.protocol_version = 1;
   session_table table;
   table.follow(roster, {});
   for (const std::uint64_t id : {7u, 8u, 9u})
@@ -638,6 +648,7 @@ TEST_CASE("a member's resumed session closes the previous one, and ends with the
 TEST_CASE("a session with its own expiry ends after that idle time, also after a snapshot") {
   using namespace std::chrono_literals;
   auto roster = roster_of({1});
+  roster.protocol_version = 1;
   driver d;
   d.table.follow(roster, {});
   for (const std::uint64_t id : {7u, 8u, 9u})

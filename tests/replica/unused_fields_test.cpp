@@ -146,11 +146,11 @@ TEST_CASE("the reset reloads the state only if the state has unused fields") {
   int loads = 0;
   const auto blank = make_port(warehouse{&loads});
   auto machine = blank->copy();
-  reset_unused_fields(machine, *blank, 1);
+  reset_unused_fields(machine, *blank, 1, protocol_newest);
   CHECK(loads == 0);
 
   machine = make_port(warehouse{.loads = &loads, .tills = {{1, 2}}});
-  reset_unused_fields(machine, *blank, 1);
+  reset_unused_fields(machine, *blank, 1, protocol_newest);
   CHECK(loads == 1);
   CHECK(machine_in<warehouse>(*machine).tills.at(0).visits == 0);
 }

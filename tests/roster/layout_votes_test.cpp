@@ -61,7 +61,7 @@ TEST_CASE("a layout needs the versions in use") {
   CHECK_FALSE(with_layout_vote(two, {1}, {1, 3, bytes{"late"}}));
   auto older = two;
   older.protocol_version = layouts_since - 1;
-  CHECK_FALSE(with_layout_vote(older, {1}, good));
+  CHECK_FALSE(apply(older, declare_versions{{1}, declare_versions::of_layout, 1, good}, {9}));
 }
 
 namespace {
@@ -75,6 +75,7 @@ struct pending {
       one.machine_version = 3;
     }
     now.layout = good;
+    now.protocol_version = protocol_newest;
   }
 
   [[nodiscard]] expected<configuration> declare(std::uint64_t who,
@@ -131,7 +132,6 @@ TEST_CASE_FIXTURE(pending, "the drafts of a kind conflict only between members t
 }
 
 TEST_CASE_FIXTURE(pending, "drafts keep the vote and the commands of their member") {
-  now.protocol_version = protocol_newest;
   now.layout_votes = {{{1}, bad.digest, {0, 3}}};
   draft(1, {one_build});
   draft(2, {one_build});

@@ -46,6 +46,30 @@ TEST_CASE("find shows a member, or null for a stranger") {
   CHECK(find(base, {9}) == nullptr);
 }
 
+TEST_CASE("from protocol 12 on, voters with directories keep all other members pinned") {
+  auto base = group(3, 1);
+  base.members[0].durable = true;
+  base.protocol_version = 11;
+  const enter_member in_memory{{.id = {7}}};
+  CHECK_FALSE(apply(base, in_memory, {30})->members[3].pinned);
+  base = apply(base, use_protocol_version{12}, {30}).value();
+  CHECK(base.members[1].pinned);
+  CHECK(apply(base, in_memory, {31})->members[3].pinned);
+  CHECK_FALSE(apply(base, enter_member{{.id = {7}, .durable = true}}, {31})->members[3].pinned);
+  CHECK(code_of(apply(base, pin_member{{2}, false}, {31})) == errc::invalid_option);
+}
+
+TEST_CASE("the members in memory are pinned when the last voter in memory loses its seat") {
+  auto base = group(3, 1);
+  base.members[1].durable = true;
+  const auto joint = begin_joint(base, ids({2})).value();
+  CHECK(go_back(joint) == base);
+  const auto after = finish_joint(joint);
+  CHECK(after.members[0].pinned);
+  CHECK_FALSE(after.members[1].pinned);
+  CHECK(after.members[2].pinned);
+}
+
 TEST_CASE("a vote counts in either half") {
   auto base = group(3, 1);
   base.outgoing = ids({2});
@@ -220,17 +244,18 @@ TEST_CASE("U2: a node can neither enter with nor declare a version below the one
   for (auto& m : base.members)
     m.machine_version = 3;
   base.machine_version = 2;
+  base.protocol_version = 11;
   const auto newcomer
       = [](std::uint32_t version) { return enter_member{{.id = {7}, .machine_version = version}}; };
   CHECK(code_of(apply(base, newcomer(1), {9})) == errc::version_unsupported);
   CHECK(apply(base, newcomer(2), {9})->members.back().machine_version == 2);
 
-  const auto older = apply(base, declare_versions{{2}, 5, 2}, {9});
+  const auto older = apply(base, declare_versions{{2}, 11, 2}, {9});
   REQUIRE(older.has_value());
   CHECK(older->members[1].machine_version == 2);
-  CHECK(older->members[1].protocol_version == 5);
-  CHECK(*apply(*older, declare_versions{{2}, 5, 2}, {9}) == *older);
-  const auto refused = apply(*older, declare_versions{{2}, 5, 1}, {9});
+  CHECK(older->members[1].protocol_version == 11);
+  CHECK(*apply(*older, declare_versions{{2}, 11, 2}, {9}) == *older);
+  const auto refused = apply(*older, declare_versions{{2}, 11, 1}, {9});
   REQUIRE(code_of(refused) == errc::version_unsupported);
   CHECK(refused.error().detail
         == "the cluster uses version 2 of the state machine, but member 2 knows it only up to "
@@ -342,22 +367,23 @@ TEST_CASE("a member keeps its place when its address changes") {
 
 TEST_CASE("a protocol version is used once every member knows it, and for good") {
   configuration base{.cluster = {1},
-                     .members = {{.id = {1}, .protocol_version = 6},
-                                 {.id = {2}, .status = standing::evicted, .protocol_version = 5}},
-                     .voters = {{1}, {2}}};
-  CHECK(apply(base, use_protocol_version{6}, {9}).error()
-        == failure{errc::version_unsupported, "member 2 knows the protocol only up to version 5, "
-                                              "not 6: update the node first"});
-  CHECK(*apply(base, use_protocol_version{5}, {9}) == base);
+                     .members = {{.id = {1}, .protocol_version = 12},
+                                 {.id = {2}, .status = standing::evicted, .protocol_version = 11}},
+                     .voters = {{1}, {2}},
+                     .protocol_version = 11};
+  CHECK(apply(base, use_protocol_version{12}, {9}).error()
+        == failure{errc::version_unsupported, "member 2 knows the protocol only up to version 11, "
+                                              "not 12: update the node first"});
+  CHECK(*apply(base, use_protocol_version{11}, {9}) == base);
 
-  base = *apply(base, declare_versions{{2}, 6, 1}, {9});
-  CHECK(apply(base, declare_versions{{2}, 5, 1}, {10}));
-  const auto next = *apply(base, use_protocol_version{6}, {10});
-  CHECK(next.protocol_version == 6);
-  CHECK(*apply(next, use_protocol_version{6}, {11}) == next);
-  CHECK(code_of(apply(next, use_protocol_version{5}, {11})) == errc::invalid_option);
-  CHECK(code_of(apply(next, declare_versions{{2}, 5, 1}, {11})) == errc::version_unsupported);
-  CHECK(code_of(apply(next, enter_member{{.id = {3}, .protocol_version = 5}}, {11}))
+  base = *apply(base, declare_versions{{2}, 12, 1}, {9});
+  CHECK(apply(base, declare_versions{{2}, 11, 1}, {10}));
+  const auto next = *apply(base, use_protocol_version{12}, {10});
+  CHECK(next.protocol_version == 12);
+  CHECK(*apply(next, use_protocol_version{12}, {11}) == next);
+  CHECK(code_of(apply(next, use_protocol_version{11}, {11})) == errc::invalid_option);
+  CHECK(code_of(apply(next, declare_versions{{2}, 11, 1}, {11})) == errc::version_unsupported);
+  CHECK(code_of(apply(next, enter_member{{.id = {3}, .protocol_version = 11}}, {11}))
         == errc::version_unsupported);
 
   for (auto& m : base.members)
@@ -366,20 +392,25 @@ TEST_CASE("a protocol version is used once every member knows it, and for good")
         == errc::version_unsupported);
 }
 
-TEST_CASE("Z8: the roster has no zones until the cluster uses a protocol version with them") {
-  auto in = test_support::zoned("A");
-  in.protocol_version = 1;
-  CHECK(complaints(in).size() == 1);
-  fit_to_protocol(in);
-  const enter_member newcomer{{.id = {2}, .protocol_version = zones_since, .zone = "east"}};
-  CHECK_FALSE(apply(in, newcomer, {2})->mentions_zones());
-  CHECK(apply(in, declare_zone{{1}, "east"}, {2}).error().code == errc::version_not_in_use);
-  CHECK(apply(in, prefer_leader_zone{"east"}, {2}).error().code == errc::version_not_in_use);
+TEST_CASE("old data accepts only its raise, which counts absent members as updated") {
+  const configuration old{
+      .cluster = {1},
+      .members = {{.id = {1}}, {.id = {2}, .status = standing::evicted, .protocol_version = 5}},
+      .voters = {{1}},
+      .outgoing = {{1}, {2}},
+      .protocol_version = 1};
+  for (const auto& early : std::vector<roster_change>{
+           enter_member{{.id = {3}, .zone = "east"}}, declare_zone{{1}, "east"},
+           mark_member{.who = {1}, .stopping = true}, pin_member{{1}}, use_protocol_version{10},
+           declare_versions{{1}, declare_versions::of_layout}})
+    CHECK(apply(old, early, {9}).error() == awaited_raise(old));
+  CHECK(apply(old, declare_versions{{2}, protocol_newest, 1}, {9})->awaits_raise());
+  CHECK(code_of(apply(old, use_protocol_version{}, {9})) == errc::version_unsupported);
 
-  in = apply(in, use_protocol_version{zones_since}, {2}).value();
-  CHECK(apply(in, newcomer, {3})->members[1].zone == "east");
-  CHECK(apply(in, declare_zone{{1}, "east"}, {3})->members[0].zone == "east");
-  CHECK(apply(in, prefer_leader_zone{"east"}, {3})->leader_zone == "east");
+  auto raised = old;
+  raised.protocol_version = raised.members[1].protocol_version = protocol_oldest;
+  CHECK(apply(old, use_protocol_version{protocol_oldest}, {9}) == raised);
+  CHECK(complaints(raised).empty());
 }
 
 TEST_CASE("the name of a zone has at most 63 visible ASCII characters") {
@@ -388,7 +419,7 @@ TEST_CASE("the name of a zone has at most 63 visible ASCII characters") {
   CHECK(validate_zone(std::string(63, 'z')));
   for (const auto& zone :
        std::vector<std::string>{std::string(64, 'z'), "a b", "a\n", "\xc3\xa4"}) {
-    const member newcomer{.id = {2}, .protocol_version = zones_since, .zone = zone};
+    const member newcomer{.id = {2}, .zone = zone};
     for (const auto& change : std::vector<roster_change>{
              enter_member{newcomer}, declare_zone{{1}, zone}, prefer_leader_zone{zone}})
       CHECK(apply(in, change, {2}).error().detail.starts_with("zone must "));

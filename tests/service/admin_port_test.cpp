@@ -248,6 +248,7 @@ int serve_numbers(const service_starter<numbers>& start, admin_options admin = {
   return run_service<numbers>(0, nullptr, start,
                               {.node = {.found = true},
                                .admin = std::move(admin),
+                               .in_memory = true,
                                .drain = {},
                                .log_level = web::level::error});
 }

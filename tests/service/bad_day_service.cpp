@@ -70,7 +70,7 @@ struct order {
 };
 
 struct ledger : understudy::as_member<1, books> {};
-struct actors : understudy::as_member<2, structures::mailboxes, 4> {};
+struct actors : understudy::as_member<2, structures::mailboxes, 5> {};
 
 struct shop : understudy::combined<shop, ledger, actors> {
   /// Sends one message for each currency, so that their results are likely to share an entry.
@@ -113,7 +113,7 @@ int main(int argc, char** argv) {
   understudy::service_options options;
   options.admin.api = understudy::describe<shop, order>();
   if (std::getenv("OLD_PROTOCOL"))
-    options.tcp.protocol_max = 8;
+    options.tcp.protocol_max = understudy::protocol_oldest;
   if (const auto* directory = std::getenv("SMALL_DISK"))
     options.node.store = [path = std::string{directory}](const understudy::store_wish& wish) {
       return understudy::open_any(understudy::store_in(path)(wish).map(

@@ -338,6 +338,11 @@ TEST_CASE("an unset variable in a script costs no directory, file or flag") {
     CHECK(says(read({word, "--found"}, {}).text, "has no value"));
 }
 
+TEST_CASE("--data overrides a program that runs in memory") {
+  CHECK(read({"--found"}, {.in_memory = true}).options.in_memory);
+  CHECK_FALSE(read({"--found", "--data", "/"}, {.in_memory = true}).options.in_memory);
+}
+
 TEST_CASE("--recover overrides the ways in which the file starts a cluster") {
   const test_support::scratch place;
   const auto path = place.path("service.conf");

@@ -86,8 +86,11 @@ void try_encoded(const bad_request& bad, const caller<bank>& at) {
 }
 
 void try_json(const bad_request& bad, const admin_port& ports) {
+  const auto shown = bad.detail == "check threw: unlucky"
+                         ? "check threw; the node's log has the details"
+                         : bad.detail;
   const json refusal{
-      {"error", to_string(bad.code)}, {"detail", bad.detail}, {"certainty", "not_applied"}};
+      {"error", to_string(bad.code)}, {"detail", shown}, {"certainty", "not_applied"}};
   CHECK(post_json(ports.probe_address(), "/call/" + bad.name, bad.body()).dump() == refusal.dump());
   auto tool = nodectl(ports, {"call", bad.name, bad.field + '=' + bad.value});
   CHECK(tool.wait() == 1);
@@ -145,8 +148,8 @@ TEST_CASE("a message that its kind cannot decode is refused before it is sent") 
 TEST_CASE("the start logs each offered request that has an opaque part") {
   std::string lines;
   const web::event_log log{web::level::warning, [&](std::string_view one) { lines += one; }};
-  REQUIRE(admin_port::open(
-      {.log = log, .api = describe<bank>(json_form::readable), .offers = {"withdraw", "enroll"}}));
+  REQUIRE(
+      admin_port::open({.log = log, .api = describe<bank>(), .offers = {"withdraw", "enroll"}}));
   CHECK_MESSAGE(lines.ends_with("request_opaque detail=\"enroll: body.who.secret is opaque\"\n"),
                 lines);
   CHECK(std::ranges::count(lines, '\n') == 1);

@@ -3,12 +3,15 @@
 // The service of the test `handlers`. Its transfers ask accounts, and its devices crash.
 // The variable VERSION selects version 2, and OWN_HANDLER installs a handler for SIGSEGV.
 
+#include <understudy/core/descriptor.hpp>
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
 
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <csignal>
 #include <cstdint>
@@ -67,6 +70,30 @@ int descend(const volatile int& above) {
   return own == 0 ? descend(own) + own : 0;
 }
 
+void* const guarded_page = ::mmap(nullptr, 1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+
+/// Installs the handler for SIGSEGV that an application or its libraries may have.
+void handle_faults(const std::string& how) {
+  struct sigaction action{};
+  action.sa_flags = SA_SIGINFO;
+  if (how == "repairs")
+    action.sa_sigaction = [](int number, ::siginfo_t* info, void*) {
+      if (info->si_addr == guarded_page)
+        ::mprotect(guarded_page, 1, PROT_READ | PROT_WRITE);
+      else
+        std::signal(number, SIG_DFL);
+    };
+  else
+    action.sa_sigaction = [](int, ::siginfo_t*, void*) {
+      std::array<volatile char, 400 << 10> symbols;
+      for (auto one = symbols.rbegin(); one != symbols.rend(); ++one)
+        *one = 1;
+      std::ignore = ::write(STDERR_FILENO, "own handler\n", 12);
+      std::abort();
+    };
+  ::sigaction(SIGSEGV, &action, nullptr);
+}
+
 __attribute__((no_sanitize("undefined"))) void crash(const std::string& how) {
   int* volatile nowhere = nullptr;
   const volatile int zero = 0;
@@ -74,6 +101,12 @@ __attribute__((no_sanitize("undefined"))) void crash(const std::string& how) {
     *nowhere = 1; // NOLINT(clang-analyzer-core.NullDereference)
   else if (how == "stack")
     descend(zero);
+  else if (how == "guarded")
+    *static_cast<volatile char*>(guarded_page) = 1;
+#ifdef __x86_64__
+  else if (how == "trap")
+    __asm__ volatile("int3");
+#endif
   else if (how == "terminate")
     std::terminate();
   else if (!how.empty())
@@ -90,7 +123,10 @@ struct device {
   struct upload {
     std::string crash;
   };
-  using messages = understudy::commands<report, upload>;
+  struct dial {
+    using reply = int; ///< the descriptor that a library would get
+  };
+  using messages = understudy::commands<report, upload, dial>;
 };
 
 UNDERSTUDY_MESSAGES_OF(handlers_messages, structures::mailboxes, account, transfer, device)
@@ -104,16 +140,15 @@ caf::behavior serve(caf::event_based_actor* self, const structures::named<device
     understudy::run_in(self)([what, reply] { crash(what.crash); });
     return reply;
   };
-  return me.behavior(on_report,
+  const auto on_dial
+      = [](const device::dial&) { return understudy::descriptor{::dup(STDERR_FILENO)}.get(); };
+  return me.behavior(on_report, on_dial,
                      structures::blocking([](const device::upload& what) { crash(what.crash); }));
 }
 
 int main(int argc, char** argv) {
-  if (std::getenv("OWN_HANDLER") != nullptr)
-    std::signal(SIGSEGV, [](int) {
-      std::ignore = ::write(STDERR_FILENO, "own handler\n", 12);
-      std::abort();
-    });
+  if (const auto* how = std::getenv("OWN_HANDLER"))
+    handle_faults(how);
   const auto start = [](understudy::service<structures::mailboxes>& here) {
     const std::uint32_t version = std::getenv("VERSION") != nullptr ? 2 : 1;
     const auto lease = std::getenv("LONG_LEASE") != nullptr ? 600s : 3s;
@@ -124,8 +159,8 @@ int main(int argc, char** argv) {
                   .value());
   };
   understudy::service_options options;
-  options.admin.api = understudy::describe<structures::mailboxes, account, transfer, device>(
-      understudy::json_form::readable);
-  options.admin.offers = {"transfer/move", "account/book", "device/report", "device/upload"};
+  options.admin.api = understudy::describe<structures::mailboxes, account, transfer, device>();
+  options.admin.offers
+      = {"transfer/move", "account/book", "device/report", "device/upload", "device/dial"};
   return understudy::run_service<structures::mailboxes>(argc, argv, start, options);
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // The service of the test `repairs`: devices with the bugs of docs/operating/data.md.
-// With OLD_MAILBOXES in its environment, it uses version 4 of `mailboxes`.
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
@@ -35,7 +34,10 @@ struct device {
   struct roll_out {};
   struct arm {};
   struct calibrate {};
-  using messages = understudy::commands<report, ping, upload, record, roll_out, arm, calibrate>;
+  struct buy_update {};
+  using messages
+      = understudy::commands<report, ping, upload, record, roll_out, arm, calibrate, buy_update>;
+  using blocking = understudy::commands<buy_update>;
   using self = structures::named<device>;
 
   static structures::kind_options hosting() { return {.attempts = 1}; }
@@ -69,6 +71,11 @@ struct device {
 
   static void handle(calibrate) { throw std::runtime_error{"the database is down"}; }
 
+  static void handle(buy_update, const self& me) {
+    if (me.request("hub", record{5}))
+      throw std::runtime_error{"the shop is down"};
+  }
+
   bool online = false;
   int reports = 0;
   std::string log;
@@ -89,7 +96,17 @@ struct gauge {
   using added = understudy::added_fields<2, &gauge::unit>;
 };
 
-struct actors : understudy::as_member<1, structures::mailboxes, 5> {};
+/// Only operators change this kind.
+struct archive {
+  static constexpr std::string_view kind_name = "archive";
+  using messages = understudy::commands<gauge::reset>;
+
+  std::vector<int> values;
+  std::string x;
+  std::string x_base64;
+};
+
+struct actors : understudy::as_member<1, structures::mailboxes> {};
 
 struct fleet : understudy::combined<fleet, actors> {
   /// Stores 1,000 states without their handlers.
@@ -107,22 +124,11 @@ struct fleet : understudy::combined<fleet, actors> {
   }
 };
 
-struct old_actors : understudy::as_member<1, structures::mailboxes, 4> {};
-struct old_fleet : understudy::combined<old_fleet, old_actors> {};
-
 UNDERSTUDY_MESSAGES_OF(fleet_messages, fleet, device)
 
-namespace {
-
-template <class M> int run(int argc, char** argv) {
-  understudy::service_options options;
-  options.admin.api = understudy::describe<M, device, gauge>(understudy::json_form::readable);
-  const auto start = [](understudy::service<M>& here) { here.template host<device>(); };
-  return understudy::run_service<M>(argc, argv, start, options);
-}
-
-} // namespace
-
 int main(int argc, char** argv) {
-  return std::getenv("OLD_MAILBOXES") ? run<old_fleet>(argc, argv) : run<fleet>(argc, argv);
+  understudy::service_options options;
+  options.admin.api = understudy::describe<fleet, device, gauge, archive>();
+  const auto start = [](understudy::service<fleet>& here) { here.host<device>(); };
+  return understudy::run_service<fleet>(argc, argv, start, options);
 }

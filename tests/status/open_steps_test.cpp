@@ -15,12 +15,12 @@ using texts = std::vector<std::string>;
 TEST_CASE("an update lists the old members, and then each version to raise") {
   configuration in{.cluster = {1},
                    .members
-                   = {{.id = {1}, .name = "a", .protocol_version = 7, .machine_version = 2},
-                      {.id = {2}, .name = "b", .protocol_version = 6}},
-                   .protocol_version = 6};
-  CHECK(detail::update_steps(in) == texts{"update b", "use-protocol 7", "use-version 2"});
+                   = {{.id = {1}, .name = "a", .protocol_version = 12, .machine_version = 2},
+                      {.id = {2}, .name = "b", .protocol_version = 11}},
+                   .protocol_version = 11};
+  CHECK(detail::update_steps(in) == texts{"update b", "use-protocol 12", "use-version 2"});
   in.members.pop_back();
-  in.protocol_version = 7;
+  in.protocol_version = 12;
   CHECK(detail::update_steps(in) == texts{"use-version 2"});
   in.machine_version = 2;
   CHECK(detail::update_steps(in).empty());

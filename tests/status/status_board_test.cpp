@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/status/own_report.hpp>
+#include <understudy/status/readiness.hpp>
 #include <understudy/status/status_board.hpp>
 
 #include <doctest/doctest.h>
@@ -218,12 +219,34 @@ TEST_CASE("a status is one line") {
                                "lag 1, voters a b c, not a voter: rank 4 of 4"));
 }
 
+TEST_CASE("a node is not ready before the raise of old data, and names the remedy") {
+  status_board board{{2}};
+  auto old = *four();
+  old.protocol_version = 9;
+  write(board, view_of(std::make_shared<const configuration>(old)));
+  CHECK_FALSE(board.read().ready);
+  CHECK(why_not_ready(board.read()) == awaited_raise(old).detail);
+  CHECK(awaited_raise(old).detail.ends_with("nodectl use-protocol 11"));
+  write(board, view_of(four()));
+  CHECK(board.read().ready);
+}
+
+TEST_CASE("a node without a leader names a peer that has no protocol version in common") {
+  status_board board{{2}};
+  board.update([](status_notes& notes) { notes.refusal = {errc::version_unsupported, "too old"}; });
+  CHECK(why_not_ready(board.read()) == "has not entered a cluster: too old");
+  auto view = view_of(four());
+  write(board, view);
+  CHECK(board.read().obstacle.code == errc::none);
+  view.leader = {};
+  write(board, view, 10);
+  CHECK(why_not_ready(board.read()).ends_with("of the voters a, b, c; too old"));
+}
+
 TEST_CASE("Z7: the status reports the risk of a zone's loss, and the leader counts contact") {
   status_board board{{1}};
   write(board, view_of(four()));
   CHECK_FALSE(board.read().zones);
-  board.update([](status_notes& notes) { notes.zone = "a"; });
-  CHECK(board.read().zones.value().detail == "the cluster ignores zones");
 
   auto view = view_of(std::make_shared<const configuration>(test_support::zoned("ABC")));
   write(board, view);

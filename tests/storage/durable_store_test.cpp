@@ -152,6 +152,22 @@ TEST_CASE("a snapshot lets the segments go that it covers") {
   CHECK(used.is_whole());
 }
 
+TEST_CASE("after a purge, the next snapshot removes each segment with an earlier entry") {
+  used_disk used{90};
+  auto store = open_store(used.disk);
+  REQUIRE(store);
+  used.write(*store, {.purges = true});
+  used.write(*store, {.entries = {entry_of(91, 1, "later")}});
+  CHECK(store->files_after() == log_index{});
+  auto image = std::make_shared<snapshot>(snapshot{.at = {{90}, {1}}});
+  image->digest = digest_of(image->image.view());
+  used.write(*store, {.base = image});
+  CHECK(store->files_after() == log_index{90});
+  CHECK(used.segments().size() == 1);
+  store = tl::unexpected<failure>{failure{}}; // releases the directory
+  CHECK(used.is_whole());
+}
+
 TEST_CASE("one ballot that cannot be read is made good from the other (D9)") {
   const auto& names = storage::ballot_names;
   for (const auto name : names)

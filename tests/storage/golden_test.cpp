@@ -36,6 +36,9 @@ configuration everything() {
   all.outgoing = ids({7, 9});
   all.departed = {{{4}, {3}}};
   all.forgotten = {2};
+  all.protocol_version = 1;
+  for (auto& one : all.members)
+    one.protocol_version = 1;
   all.rules.max_voters = 3;
   all.members[1].name = "second";
   all.members[1].address = "local:8";

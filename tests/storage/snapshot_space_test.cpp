@@ -7,6 +7,7 @@
 
 #include "storage/support/store_workload.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -24,15 +25,23 @@ namespace {
 constexpr std::uint64_t segment = 64 << 10;
 constexpr std::uint64_t image = 150 << 10;
 
-/// A directory that reports the free space of its disk.
+/// A directory that reports the free space of its disk. With `is_quota`, only a trial shows it.
 class measured_directory final : public storage::directory {
 public:
-  measured_directory(std::shared_ptr<faulty_disk> disk, std::uint64_t size)
-      : disk_{std::move(disk)}, in_{disk_}, size_{size} {
+  measured_directory(std::shared_ptr<faulty_disk> disk, std::uint64_t size, bool is_quota)
+      : disk_{std::move(disk)}, in_{disk_}, size_{size}, is_quota_{is_quota} {
     disk_->limit_room(size);
   }
 
-  std::uint64_t free_bytes() const override { return size_ - disk_->bytes_taken(); }
+  std::uint64_t free_bytes() const override {
+    return (is_quota_ ? 100 * size_ : size_) - disk_->bytes_taken();
+  }
+  std::uint64_t try_space(std::uint64_t wanted) override {
+    ++trials;
+    return std::min(wanted, size_ - disk_->bytes_taken());
+  }
+
+  static inline int trials = 0;
 
   std::string path() const override { return in_.path(); }
   expected<std::vector<std::string>> list() override { return in_.list(); }
@@ -56,18 +65,21 @@ private:
   std::shared_ptr<faulty_disk> disk_;
   faulty_directory in_;
   std::uint64_t size_;
+  bool is_quota_;
 };
 
 /// A store with a snapshot of `image` bytes, on a disk of `size` bytes.
 struct bench {
-  explicit bench(std::uint64_t disk_size) : size{disk_size} {
+  explicit bench(std::uint64_t disk_size, bool as_quota = false)
+      : size{disk_size}, is_quota{as_quota} {
+    REQUIRE(store.drafts()); // as a node does before its first write
     REQUIRE(write(write_of_entries(1, 1)));
     REQUIRE(take_snapshot(1));
   }
 
   durable_store open() {
-    return durable_store::open(std::make_unique<measured_directory>(disk, size), store_owner,
-                               {.segment_bytes = segment, .streams = true})
+    return durable_store::open(std::make_unique<measured_directory>(disk, size, is_quota),
+                               store_owner, {.segment_bytes = segment, .streams = true})
         .value();
   }
 
@@ -115,7 +127,19 @@ struct bench {
 
   [[nodiscard]] std::uint64_t stored() const { return store.last().index.value; }
 
+  /// Appends entries until the log has only its reserve.
+  void grow() {
+    while (store.space() == log_space::ample)
+      REQUIRE(append());
+  }
+
+  /// Takes all free space, as another program would.
+  void fill_from_outside() {
+    disk->put("other", std::vector<std::byte>(size - disk->bytes_taken()));
+  }
+
   std::uint64_t size;
+  bool is_quota;
   std::uint64_t given = 1; ///< the last entry that the store has received
   std::shared_ptr<faulty_disk> disk = std::make_shared<faulty_disk>();
   durable_store store = open();
@@ -155,7 +179,7 @@ TEST_CASE("a log that grows after a restart leaves the space for a snapshot") {
   b.store = b.open();
   REQUIRE(b.store.drafts());
   b.fill();
-  CHECK(b.stored() > 2 * segment / 1'100);
+  CHECK(b.stored() > segment / 1'100);
   SUBCASE("of its own entries") {
     CHECK(b.take_snapshot(b.stored()));
   }
@@ -175,22 +199,70 @@ TEST_CASE("a log that grows after a restart leaves the space for a snapshot") {
   CHECK(b.store.sync());
 }
 
-TEST_CASE("a log takes the whole disk once a snapshot has shown that it does not fit") {
-  bench b{image + 4 * segment};
-  b.fill();
-  REQUIRE_FALSE(b.take_snapshot(b.stored(), 2 * image));
-  REQUIRE(b.store.sync());
-  b.fill();
-  CHECK(b.size - b.disk->bytes_taken() < segment / 16);
+TEST_CASE("the log leaves the space for a state that each entry has enlarged, even in a quota") {
+  for (const bool is_quota : {false, true}) {
+    CAPTURE(is_quota);
+    bench b{3 * image + 4 * segment, is_quota};
+    b.grow();
+    CHECK(b.stored() > segment / 1'100);
+    CHECK(b.take_snapshot(b.stored(), image + b.stored() * 1'000));
+  }
 }
 
-TEST_CASE("the log leaves space again once the disk has more than a failed snapshot had") {
-  bench b{2 * image + 3 * segment};
-  b.disk->put("other", std::vector<std::byte>(3 * segment));
-  REQUIRE_FALSE(b.take_snapshot(1));
-  b.disk->put("other", {});
+TEST_CASE("a log that waits rarely tries the space, and never beside a draft") {
+  for (const bool is_quota : {false, true}) {
+    CAPTURE(is_quota);
+    bench b{2 * image + 4 * segment, is_quota};
+    b.fill();
+    const auto trials_in_retries = [&] {
+      const auto before = measured_directory::trials;
+      for (int retry = 0; retry < 32; ++retry)
+        static_cast<void>(b.store.sync());
+      return measured_directory::trials - before;
+    };
+    CHECK(trials_in_retries() <= 3);
+    const auto draft = b.begin(b.stored());
+    bench::extend(*draft, image / 2);
+    CHECK(trials_in_retries() == 0);
+  }
+}
+
+TEST_CASE("a failed snapshot gives the log no further space") {
+  bench b{2 * image + 4 * segment};
   b.fill();
-  CHECK(b.take_snapshot(b.stored()));
+  const auto before = b.stored();
+  REQUIRE_FALSE(b.take_snapshot(before, 4 * image));
+  CHECK_FALSE(b.store.sync());
+  CHECK(b.stored() == before);
+  REQUIRE(b.take_snapshot(before));
+  CHECK(b.store.sync());
+  CHECK(b.store.space() == log_space::ample);
+}
+
+TEST_CASE("the reserve outlasts a neighbor that fills the disk, and ends when there is space") {
+  bench b{2 * image + 4 * segment};
+  b.fill_from_outside();
+  b.grow();
+  CHECK(b.store.space() == log_space::reserve);
+  while (b.store.space() == log_space::reserve)
+    REQUIRE(b.append());
+  CHECK(b.store.space() == log_space::scarce);
+  b.disk->put("other", {});
+  REQUIRE(b.store.sync());
+  CHECK(b.store.space() == log_space::ample);
+}
+
+TEST_CASE("a node that starts with a used reserve gets one more, although the log may not grow") {
+  bench b{2 * image + 4 * segment};
+  b.fill();
+  b.disk->kill();
+  b.store = b.open();
+  REQUIRE(b.store.drafts());
+  const auto before = b.given = b.stored();
+  CHECK(b.append());
+  CHECK(b.store.space() == log_space::reserve);
+  b.fill();
+  CHECK(b.stored() < before + segment / 4 / 1'000);
 }
 
 } // namespace snapshot_space_test

@@ -60,7 +60,7 @@ template <class M> struct driven {
   }
 
   void use_version(std::uint32_t next) {
-    reset_unused_fields(port, *make_port<M>(), std::exchange(version, next));
+    reset_unused_fields(port, *make_port<M>(), std::exchange(version, next), 1);
     port->use_version(next);
   }
 

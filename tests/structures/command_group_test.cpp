@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/named/host/failure_policy.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/submission.hpp>
@@ -99,13 +98,10 @@ TEST_CASE_FIXTURE(two_results,
   CHECK(port.get().member<boxes>().query(mail::get_usage{}).waiting == 1);
 }
 
-TEST_CASE_FIXTURE(two_results,
-                  "a group has no effect before version 4, and its host names that version") {
+TEST_CASE_FIXTURE(two_results, "a group has no effect before version 4") {
   batch.results[0].command = join({add(1), add(2)});
   CHECK(apply(batch).refusals.at(0) == "it needs a newer version of the state machine than 1");
   CHECK(sum() == 0);
-  structures::detail::failure_policy{}.complete(batch.results[0], {}, 3);
-  CHECK(batch.results[0].reply.text() == "a second submit needs version 4 of mailboxes");
 }
 
 TEST_CASE_FIXTURE(two_results,

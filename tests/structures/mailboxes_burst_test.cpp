@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 namespace {
 
 struct hot_name : host_bench {
-  hot_name() { start_host(3); }
+  hot_name() { start_host(); }
 
   /// The body of a message is its number, or its key.
   void send(bool wants_answer = true, const std::string& key = {},

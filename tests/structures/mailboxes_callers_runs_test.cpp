@@ -82,7 +82,7 @@ struct wrapper : testing::tally {
     const auto command = wire::address_request(boxes::number, what.request);
     bytes report;
     std::optional<carried_commands> carried;
-    return detail::combination<service>::apply({inner, at, 1, nullptr, carried}, command, report)
+    return detail::combination<service>::apply({inner, at, 1, 1, nullptr, carried}, command, report)
         .value();
   }
   [[nodiscard]] bytes query(const look& what) const {

@@ -171,7 +171,13 @@ TEST_CASE_FIXTURE(asking, "an attempt that has ended can send no request") {
 }
 
 TEST_CASE_FIXTURE(asking, "an attempt that has begun before a restore commits nothing") {
-  now.index.value += 2 * mail::restore_gap; // its request and the reply are lost
+  SUBCASE("that skips many indexes") {
+    now.index.value += 2 * mail::restore_gap; // its request and the reply are lost
+  }
+  SUBCASE("that soon follows another restore") {
+    machine.forget_lost_history(now);
+    add_host({{2}, 2, "second"}); // the first host ran on a node of the lost cluster
+  }
   CHECK(apply(mail::finish_timed{{{{first}}}}).verdicts.at(0) == mail::verdict::outdated);
   CHECK(request(attempt_of("outer")) == errc::none);
   CHECK(end("outer") == mail::verdict::done);

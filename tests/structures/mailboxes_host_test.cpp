@@ -24,12 +24,12 @@ using structures::mailboxes;
 
 struct hosting : host_bench {
   /// Starts the host after the death of another host, which has had messages for these names.
-  void inherit(int names, std::uint32_t format) {
+  void inherit(int names) {
     apply(mail::join{{2}, 1s});
     for (int i = 0; i < names; ++i)
       apply(mail::letter{"k/" + std::to_string(i)});
     run(1s);
-    start_host(format);
+    start_host();
   }
 
   void return_promise(const std::string& name) { report(name, handler_step::returned); }
@@ -45,7 +45,7 @@ struct hosting : host_bench {
 };
 
 TEST_CASE_FIXTURE(hosting, "a trial begins once the previous handler has returned, up to 100") {
-  inherit(102, 2);
+  inherit(102);
   for (std::size_t i = 0; i < 100; ++i) {
     REQUIRE(actors.size() == i + 1);
     return_promise("k/" + std::to_string(i));
@@ -56,19 +56,31 @@ TEST_CASE_FIXTURE(hosting, "a trial begins once the previous handler has returne
   CHECK(actors.size() == 101);
 }
 
-TEST_CASE_FIXTURE(hosting, "trials do not overlap in version 1, which records only one") {
-  inherit(2, 1);
-  return_promise("k/0");
-  CHECK_FALSE(runs("k/1"));
-  end("k/0");
+TEST_CASE_FIXTURE(hosting, "trials that wait for requests keep no other trial from beginning") {
+  inherit(250);
+  for (std::size_t i = 0; i < 250; ++i) {
+    REQUIRE(actors.size() == i + 1);
+    actors.at(handled.back())->target = "other/a";
+    report(handled.back(), handler_step::waits);
+  }
+}
+
+TEST_CASE_FIXTURE(hosting, "no trial begins for a pool that is full") {
+  inherit(3);
+  pool_places = 1;
+  report("k/0", handler_step::needs_thread);
+  report("k/1", handler_step::needs_thread);
+  CHECK(actors.size() == 2);
+  pool_places = 1;
   run();
-  CHECK(runs("k/1"));
+  CHECK(actors.size() == 3);
 }
 
 TEST_CASE_FIXTURE(hosting, "a trial waits for the verdict of a trial that has ended") {
-  inherit(2, 2);
+  inherit(2);
   delays = [](const command& what) {
-    return std::holds_alternative<mail::finish>(decode_command<mailboxes>(what.body).value());
+    return std::holds_alternative<mail::finish_submitting>(
+        decode_command<mailboxes>(what.body).value());
   };
   host->on_step("k/0", actors.at("k/0")->start.number, handler_step::returned, time());
   end("k/0");
@@ -84,10 +96,7 @@ TEST_CASE_FIXTURE(hosting, "after a known end, only a name that is always on wai
   apply(mail::introduce{apply(mail::join{{2}, 10s}), {{2}, 2}});
   terms.always_on = {"k/on"};
   start_host();
-  next_error = errc::no_leader;
-  host->on_event({.what = node_event::kind::process_ended, .who = {2}, .leader = {1}}, time());
-  run();
-  run(10ms);
+  apply(mail::report_end{{2}, now.index});
   post("k/a");
   post("k/on");
   CHECK(runs("k/a"));
@@ -117,12 +126,7 @@ TEST_CASE_FIXTURE(hosting, "a surplus slot serves until none of its handlers run
 }
 
 TEST_CASE_FIXTURE(hosting, "failed attempts have pauses without an actor") {
-  SUBCASE("in version 1") {
-    start_host(1);
-  }
-  SUBCASE("in version 2") {
-    start_host(2);
-  }
+  start_host();
   post("k/a");
   for (const auto pause : {1s, 5s}) {
     end("k/a", crashes);
@@ -167,14 +171,6 @@ TEST_CASE_FIXTURE(hosting, "a host lets the messages of a missing kind wait, and
   CHECK(warnings == std::vector<std::string>{"it lacks the kind other, so those messages wait"});
 }
 
-TEST_CASE_FIXTURE(hosting, "a host serves beside a node that lacks take_timed") {
-  next_error = errc::undecodable;
-  start_host(1);
-  run(10ms);
-  post("k/a");
-  CHECK(runs("k/a"));
-}
-
 TEST_CASE_FIXTURE(hosting, "a host leaves only if a new actor gets no thread either") {
   start_host();
   post("k/a");
@@ -196,7 +192,7 @@ TEST_CASE_FIXTURE(hosting, "a host ends only if the state machine of its own nod
   calls.back().then(fail(errc::machine_stopped, "of the leader"), time());
   calls.pop_back();
   CHECK_FALSE(host->has_ended());
-  host->on_event({.what = node_event::kind::machine_failed}, time());
+  host->on_event({.what = node_event::kind::machine_failed});
   CHECK(host->has_ended());
   CHECK(unfit == unfitness::machine_stopped);
 }
@@ -273,8 +269,9 @@ TEST_CASE_FIXTURE(hosting, "a sender gets the answers of a new cluster with a lo
 }
 
 TEST_CASE_FIXTURE(hosting, "a host ends if its query meets a stopped state machine") {
+  start_host();
   next_error = errc::machine_stopped;
-  start_host(1);
+  post("k/a");
   CHECK(unfit == unfitness::machine_stopped);
 }
 
@@ -295,7 +292,7 @@ TEST_CASE_FIXTURE(hosting, "a message behind which a caller waits passes the bac
   terms.active_max = 1;
   for (int i = 0; i < 40; ++i)
     apply(mail::letter{"k/" + std::to_string(i)});
-  start_host(3);
+  start_host();
   sender.add({name}, true, time() + 1h, [](const expected<bytes>&) {});
   for (run(); usage().waiting > 0; run())
     end(handled.back());
@@ -305,7 +302,7 @@ TEST_CASE_FIXTURE(hosting, "a message behind which a caller waits passes the bac
 
 TEST_CASE_FIXTURE(hosting,
                   "a host whose pool has only abandoned handlers leaves, unless it is alone") {
-  start_host(3);
+  start_host();
   post("k/a");
   report("k/a", handler_step::needs_thread);
   run(1min);
@@ -332,7 +329,7 @@ TEST_CASE_FIXTURE(hosting, "a host whose node lags gives up its names, unless it
       run(500ms);
     }
   };
-  start_host(3);
+  start_host();
   serve(1);
   CHECK_FALSE(unfit);
   SUBCASE("it still lags") {
@@ -350,7 +347,7 @@ TEST_CASE_FIXTURE(hosting, "a host whose node lags gives up its names, unless it
 }
 
 TEST_CASE_FIXTURE(hosting, "a gate that delays one submitted command delays no other result") {
-  start_host(3);
+  start_host();
   post("k/a");
   post("k/b");
   gate_error = errc::overloaded;
@@ -366,23 +363,6 @@ TEST_CASE_FIXTURE(hosting, "a gate that delays one submitted command delays no o
   end("k/c");
   run(); // during the pause after the last refusal
   CHECK(usage().waiting == 1);
-}
-
-TEST_CASE_FIXTURE(hosting,
-                  "a host at an older node serves, but never runs a message without its salt") {
-  lacks_take_full = true;
-  start_host(3);
-  for (int refused_queries = 2; refused_queries > 0; --refused_queries)
-    run(10ms);
-  post("k/a");
-  CHECK(runs("k/a"));
-  use_version(4);
-  lacks_take_full = false;
-  send("k/b", "");
-  for (int i = 0; i < 3; ++i)
-    run(10ms);
-  REQUIRE(runs("k/b"));
-  CHECK(actors.at("k/b")->open->salt != 0);
 }
 
 /// A host of version 1 has run, and the next host has version 1,000.

@@ -93,12 +93,7 @@ struct loaded : host_bench {
 TEST_CASE_FIXTURE(loaded, "a backlog leaves places for a caller and for another kind") {
   terms.active_max = terms.queued_max = 100;
   add_backlog(1'500);
-  SUBCASE("in version 1") {
-    start_host(1);
-  }
-  SUBCASE("in version 3") {
-    start_host(3);
-  }
+  start_host();
   CHECK(running().size() == 95);
   add_caller("k/caller");
   post("other/a");
@@ -220,7 +215,7 @@ TEST_CASE_FIXTURE(loaded, "a handler that holds a thread of CAF is logged once a
 TEST_CASE_FIXTURE(loaded, "an erased message of a backlog does not run") {
   terms.active_max = 1;
   add_backlog(40);
-  start_host(3);
+  start_host();
   apply(mail::erase_names{"k", "39"});
   drain();
   CHECK(handled.size() == 39);
@@ -332,10 +327,10 @@ TEST_CASE_FIXTURE(loaded, "a death makes few messages of a backlog suspect") {
   terms.active_max = 10;
   SUBCASE("which the host has begun") {
     add_backlog(2'000);
-    start_host(3);
+    start_host();
   }
   SUBCASE("which has arrived since") {
-    start_host(3);
+    start_host();
     add_backlog(2'000);
   }
   CHECK(suspects().contains("k/9"));
@@ -343,7 +338,7 @@ TEST_CASE_FIXTURE(loaded, "a death makes few messages of a backlog suspect") {
 }
 
 TEST_CASE_FIXTURE(loaded, "a steady load needs no claims") {
-  start_host(3);
+  start_host();
   int claims = 0;
   delays = [&](const command& what) {
     claims += std::holds_alternative<mail::claim>(decode_command<mailboxes>(what.body).value());
@@ -367,7 +362,7 @@ TEST_CASE("each message that a host has begun would be suspect after its death")
     in.terms.window_min = 1 + below(2);
     in.terms.queued_max = 1 + below(6);
     in.terms.active_max = 2 + below(12);
-    in.start_host(3);
+    in.start_host();
     bool holds_claims = false;
     in.delays = [&](const command& what) {
       return holds_claims
@@ -399,16 +394,11 @@ TEST_CASE("each message that a host has begun would be suspect after its death")
 }
 
 TEST_CASE_FIXTURE(loaded, "a message that has passed its trial needs no further trial") {
-  std::uint32_t format = 2;
-  SUBCASE("in version 2") {}
-  SUBCASE("in version 3") {
-    format = 3;
-  }
-  use_version(format);
+  use_version(5);
   apply(mail::join{{2}, 1s});
   add_backlog(1);
   run(1s);
-  start_host(format);
+  start_host();
   end("k/0", defers);
   run();
   run(1s);
@@ -429,15 +419,14 @@ TEST_CASE_FIXTURE(loaded, "the next host logs a message that has ended two hosts
 
 TEST_CASE_FIXTURE(loaded, "a refused command fails only its own attempt") {
   add_backlog(2);
-  start_host(3);
+  start_host();
   SUBCASE("in apply") {}
   SUBCASE("at the gate") {
     gate = [](const command& what) {
-      return !std::holds_alternative<mail::finish_submitting>(
-          decode_command<mailboxes>(what.body).value());
+      return what.body.text().find("forbidden") == std::string::npos;
     };
   }
-  end("k/0", {{}, {}, {}, bytes{"command"}});
+  end("k/0", {{}, {}, {}, bytes{"forbidden"}});
   end("k/1");
   for (int i = 0; i < 3; ++i)
     run(10ms);
@@ -445,15 +434,6 @@ TEST_CASE_FIXTURE(loaded, "a refused command fails only its own attempt") {
   CHECK(warnings_with("k/0 has failed: its command was refused") == 1);
   CHECK_FALSE(actors.contains("k/0"));
   CHECK_FALSE(host->has_ended());
-}
-
-TEST_CASE_FIXTURE(loaded, "a command sets its message aside before version 3") {
-  add_backlog(1);
-  start_host(2);
-  end("k/0", {{}, {}, {}, bytes{"command"}});
-  run();
-  CHECK(machine.query(mail::list_aside{}).items.at(0).reason
-        == "submit needs version 3 of mailboxes");
 }
 
 } // namespace mailboxes_load_test

@@ -57,7 +57,7 @@ struct moving : host_bench {
 
   /// Gives each slot that can move two names, whose handlers of 2 s always overlap.
   void start_load() {
-    start_host(4);
+    start_host();
     for (std::size_t slot = 64; slot < mail::slot_count; ++slot)
       for (const auto& name : names_in(slot, 2))
         busy.push_back(name);
@@ -127,7 +127,7 @@ struct draining : moving {
   draining() {
     terms.active_max = 2;
     terms.handle_limit = 1min;
-    start_host(4);
+    start_host();
     post(slow);
     apply(mail::renew{{1}, 1h});
     other = join(2);
@@ -139,23 +139,37 @@ struct draining : moving {
   fencing_token other;
 };
 
-TEST_CASE_FIXTURE(draining, "a long handler stalls its slot for 3 s, and at the next try for 6 s") {
-  for (const auto limit : {3s, 6s}) {
-    post(quick);
-    CHECK(host->step(time()) <= time() + limit);
-    run(limit - 1ms);
-    CHECK_FALSE(runs(quick));
-    run(1ms);
+TEST_CASE_FIXTURE(draining, "a long handler stalls its slot once, for 3 s") {
+  post(quick);
+  CHECK(host->step(time()) <= time() + 3s);
+  run(3s - 1ms);
+  CHECK_FALSE(runs(quick));
+  run(1ms);
+  for (int i = 0; i < 25; ++i) {
     REQUIRE(runs(quick));
     end(quick);
-    run();
-    run(2 * limit);
+    run(2s);
+    post(quick);
   }
-  post(quick);
+  end(quick);
+  run();
+  CHECK(slots_of(other) == 127);
   end(slow);
   run();
   CHECK(slots_of(other) == 128);
-  CHECK(machine.query(mail::take{other}).first.size() == 1);
+}
+
+TEST_CASE_FIXTURE(draining, "after the end of a long handler, its slot drains for twice as long") {
+  run(3s);
+  post(quick);
+  run(6s);
+  end(slow);
+  run();
+  post(slow);
+  run(6s - 1ms);
+  CHECK_FALSE(runs(slow));
+  run(1ms);
+  CHECK(runs(slow));
 }
 
 TEST_CASE_FIXTURE(draining, "a message in a slot that drains takes no place from other slots") {
@@ -176,7 +190,7 @@ TEST_CASE_FIXTURE(draining, "a drain ends when the new host leaves") {
 
 TEST_CASE_FIXTURE(moving, "a blocking handler gets no thread in a slot that drains") {
   const auto names = names_in(255, 2);
-  start_host(4);
+  start_host();
   post(names[0]);
   post(names[1]);
   apply(mail::renew{{1}, 1h});

@@ -137,7 +137,7 @@ struct running : host_bench {
   running() {
     terms.always_on = {"k/on"};
     terms.active_max = 3;
-    start_host(5);
+    start_host();
   }
 
   [[nodiscard]] names unaware() const {
@@ -255,6 +255,31 @@ TEST_CASE_FIXTURE(crashes, "the third death pauses a name, even after a good mes
   }
 }
 
+TEST_CASE_FIXTURE(crashes, "from version 6 on, one shared dead letter puts no name on trial") {
+  use_version(6);
+  for (const auto* name : {"k/a", "k/a", "k/a", "k/b", "k/b", "k/c"})
+    apply(mail::letter{name});
+  die_with({"k/b", "k/a"});
+  CHECK(usage().set_aside == 2);
+  CHECK(taken().lone_trials.empty());
+  die_with({"k/c", "k/a"});
+  CHECK(taken().lone_trials == std::vector{attempt_of("k/a").turn});
+  die_with({"k/a", "k/b"}); // the first has waited for a request
+  CHECK(ask(mail::list_pauses{}).items.at(0).name == "k/a");
+  CHECK(ask(mail::list_pauses{}).items.size() == 1);
+  CHECK(usage().set_aside == 5);
+}
+
+TEST_CASE_FIXTURE(crashes, "the switch to version 6 ends the trials of bystanders") {
+  for (const auto* name : {"k/a", "k/a", "k/b", "k/b"})
+    apply(mail::letter{name});
+  die_with({"k/b", "k/a"});
+  CHECK(taken().lone_trials.size() == 2);
+  use_version(6);
+  reload();
+  CHECK(taken().lone_trials == std::vector{attempt_of("k/a").turn});
+}
+
 TEST_CASE_FIXTURE(crashes, "a name stays on trial if a handler renews its fatal timer") {
   const auto set_watchdog = [this] {
     apply(mail::letter{"k/a"});
@@ -268,23 +293,26 @@ TEST_CASE_FIXTURE(crashes, "a name stays on trial if a handler renews its fatal 
   CHECK(usage().set_aside == 1);
 }
 
-TEST_CASE_FIXTURE(host_bench, "a host runs the message of a name on trial beside no other trial") {
+TEST_CASE_FIXTURE(host_bench,
+                  "the message of a name on trial runs beside no other trial, until it asks") {
   use_version(5);
   const auto dead = apply(mail::join{{9}, 1s});
   for (const auto* name : {"k/a", "k/a", "k/b", "k/b", "k/c"})
     apply(mail::letter{name});
   for (const auto& one : machine.query(mail::take{dead}).first)
-    if (one.of.name != "k/c")
+    if (one.of.name == "k/b")
       apply(mail::begin{one.of});
   run(1s);
-  start_host(5);
-  for (std::size_t i = 0; i < 3; ++i) {
-    REQUIRE(handled.size() == i + 1);
-    report(handled.back(), handler_step::returned);
-    REQUIRE(handled.size() == i + 1);
-    end(handled.back());
-    run();
-  }
+  start_host();
+  REQUIRE(handled == names{"k/a"});
+  report("k/a", handler_step::returned);
+  REQUIRE(handled == names{"k/a", "k/c"});
+  report("k/c", handler_step::returned);
+  CHECK_FALSE(runs("k/b"));
+  end("k/c");
+  actors.at("k/a")->target = "k/b";
+  run();
+  CHECK(runs("k/b"));
 }
 
 // -- repairs --------------------------------------------------------------------------------------
@@ -407,7 +435,7 @@ TEST_CASE_FIXTURE(guarded_office, "the metrics count the states from 80 % of the
 
 TEST_CASE_FIXTURE(host_bench, "a host logs a state near its limit once, and the limit beyond it") {
   apply(mail::set_limits{{.state_bytes_max = 100}});
-  start_host(4);
+  start_host();
   for (const std::size_t size : {79U, 80U, 90U, 101U}) {
     post("k/a");
     end("k/a", {{.state = text(std::string(size, 'x'))}});

@@ -32,7 +32,7 @@ enum class trouble : std::uint8_t {
 };
 
 /// Three processes host twelve names and send to them. The limits of the hosts are so low that
-/// those names make a backlog. Most runs update to version 5, early or late.
+/// those names make a backlog. The runs begin in version 1, whose messages wait for the switch.
 class mail_run : public mail_handlers {
 public:
   mail_run(event_totals& all, trouble kind) : mail_handlers{all}, trouble_{kind} {}
@@ -42,6 +42,7 @@ private:
   enum class poison : std::uint8_t { all, every_second, timers };
 
   static constexpr const char* deadly_name = "k/5";
+  static constexpr std::uint32_t newest = structures::mailboxes::version_in(protocol_newest);
   static constexpr interval long_lease = 6s;
 
   [[nodiscard]] bool fails(double chance) override {
@@ -51,8 +52,8 @@ private:
   void act() override {
     if (all_.empty())
       begin_run();
-    if (format() < 5 && random().chance(format() < 2 ? update_chance_ : update_chance_ / 2))
-      send(any_caller(), mail::raise_version{is_hasty_ ? 5 : format() + 1});
+    if (format() < newest && random().chance(format() < 5 ? 0.5 : update_chance_))
+      send(any_caller(), mail::raise_version{is_hasty_ ? newest : format() + 1});
     auto& process = *running_.at(random().below(running_.size()));
     if (trouble_ == trouble::any && random().chance(0.15))
       disturb(process);
@@ -69,10 +70,8 @@ private:
   void begin_run() {
     is_hasty_ = trouble_ != trouble::any || random().chance(0.6);
     update_chance_ = trouble_ != trouble::any || random().chance(0.7) ? 0.5 : 0.02;
-    if (trouble_ == trouble::any) {
-      old_chance_ = random().chance(0.4) ? 0.25 : 0;
+    if (trouble_ == trouble::any)
       death_chance_ = random().chance(0.5) ? 0.04 : 0.005;
-    }
     contact_limit_ = random().between(60ms, 200ms);
     poison_ = static_cast<poison>(random().below(3));
     keep_processes();
@@ -135,12 +134,8 @@ private:
                            1 + random().below(2)};
     terms.contact_limit = contact_limit_;
     const auto lag = [this] { return fails(0.04) ? random().between(0ms, 2s) : 0ms; };
-    const auto release = !fails(old_chance_)    ? host_release::present
-                         : random().chance(0.5) ? host_release::version_4
-                                                : host_release::version_1;
     auto& added = all_.emplace_back(
-        mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag,
-                                   release},
+        mail_process::surroundings{&run(), convert, std::bind_front(&mail_run::start, this), lag},
         place_for_process(), random().chance(0.7) ? slowest_clock : 1'100, terms, random().next());
     senders_[&added] = names + all_.size();
     on_process(added);
@@ -245,19 +240,22 @@ private:
     }
   }
 
-  /// Sends `process_ended` to the other hosts. It can be late, and it is wrong if the process runs.
+  /// Reports a refusal, as a leader does. It can be late, and it is wrong if the process runs.
   void announce_end(const mail_process& of) {
-    const node_event ended{.what = node_event::kind::process_ended,
-                           .who = of.origin().node,
-                           .leader
-                           = random().chance(0.3) ? running_.front()->origin().node : member_id{},
-                           .risks_data = random().chance(0.3)};
-    for (auto* one : running_)
-      one->after(random().between(0ms, random().chance(0.2) ? 500ms : 50ms), [one, ended] {
-        if (one->host && one->origin().node != ended.who)
-          one->host->on_event(ended, one->now());
-      });
+    report(mail::report_end{of.origin().node, last_index(), {}, random().chance(0.3)},
+           random().between(0ms, random().chance(0.2) ? 500ms : 50ms));
   }
+
+  /// A risk to the data soon ends.
+  void report(const auto& what, interval delay) {
+    if (format() < 5)
+      return;
+    run().schedule(delay, [this, what] { send(any_caller(), what); });
+    if (what.defers_trials)
+      run().schedule(delay + random().between(50ms, 1s), [this] { end_risk(); });
+  }
+
+  void end_risk() { send(any_caller(), mail::report_end{{}, last_index()}); }
 
   /// The process keeps its actors while it is paused.
   void raise_false_alarm(mail_process& of) {
@@ -280,10 +278,8 @@ private:
       reports = 0;
     } else if (reports < 3 && one.silence() >= (reports + 1) * silence_limit()) {
       ++reports;
-      const mail::report_silence what{node, last_index(), random().chance(0.2)};
-      if (format() >= 5)
-        run().schedule(random().chance(0.2) ? random().between(0ms, 600ms) : 0ms,
-                       [this, what] { send(any_caller(), what); });
+      report(mail::report_silence{node, last_index(), random().chance(0.2)},
+             random().chance(0.2) ? random().between(0ms, 600ms) : 0ms);
     }
     run().schedule(30ms, [this, &one, reports] { watch(one, reports); });
   }
@@ -303,8 +299,8 @@ private:
 
   void on_kill() override {
     if (trouble_ == trouble::deadly_name)
-      require(++deaths_ <= 3 + resumptions_ || !trusts_clocks(), "A18",
-              "a name has ended a fourth host");
+      require(++deaths_ <= 5 + resumptions_ || !trusts_clocks(), "A18",
+              "a name has ended a sixth host");
   }
 
   /// Checks that the only trouble of the run has cost no more than it may.
@@ -406,15 +402,14 @@ private:
 
   // -- the end ------------------------------------------------------------------------------------
 
-  /// The node of one host may apply nothing from now on. A host of version 1 would set each tick
-  /// aside that cancels its timer, so it finally leaves.
+  /// The node of one host may apply nothing from now on. A restore may have undone the switch.
   void calm_down() {
     if (calm_for_ == 0ms && random().chance(0.4))
       running_.front()->stall_for(1h);
-    for (auto* one : running_)
-      if (calm_for_ == 10s && one->release() == host_release::version_1)
-        one->leave();
     if (calm_for_ % 500ms == 0ms && !undone_.empty()) {
+      if (format() < newest)
+        send(any_caller(), mail::raise_version{newest});
+      end_risk();
       list_pauses([this](const mail::list_pauses::item& one) { resume(one); });
       look_for_rest();
     }
@@ -462,7 +457,6 @@ private:
   trouble trouble_;
   bool is_hasty_ = false; ///< it skips versions
   double update_chance_ = 0;
-  double old_chance_ = 0;
   double death_chance_ = 0;
   interval contact_limit_{0};
   std::deque<mail_process> all_;
@@ -509,7 +503,7 @@ TEST_CASE("A14 to A16: processes that pause in turn hold no name twice, and fail
   check_runs(trouble::pauses, 8, {"silences", "doubts", "trials"});
 }
 
-TEST_CASE("A18: a name whose messages end their process is paused after three deaths") {
+TEST_CASE("A18: a name whose messages end their process is paused after at most five deaths") {
   check_runs(trouble::deadly_name, 8, {"pauses of a deadly name"});
 }
 

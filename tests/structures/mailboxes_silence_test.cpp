@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace mailboxes_silence_test {
 
@@ -57,6 +58,121 @@ TEST_CASE_FIXTURE(silence, "a doubt ends when the old host has certainly stopped
   }
   CHECK_FALSE(has_doubt());
   CHECK(taken().seen.placement != seen.placement);
+  CHECK(taken().contested.size() == mail::slot_count);
+}
+
+TEST_CASE_FIXTURE(silence,
+                  "from version 6 on, only an attempt that ran to its end passes its trial") {
+  for (const std::uint32_t format : {5U, 6U}) {
+    use_version(format);
+    for (const auto again : {mail::retry_terms::cut_short(), {.is_deferral = true}}) {
+      apply(mail::letter{"a"});
+      apply(mail::begin{attempt_of("a")});
+      end("a", {{.how = mail::ending::crashed}, {}, again});
+      wait(1s);
+      CHECK(taken().first.at(0).is_suspect == (format == 6 && again.is_cut_short()));
+      end("a");
+    }
+  }
+}
+
+TEST_CASE_FIXTURE(silence,
+                  "from version 6 on, no name waits for the lease of a host that has left") {
+  use_version(6);
+  add_host({{2}, 2});
+  apply(mail::letter{"a"});
+  SUBCASE("after a silence") {
+    REQUIRE(apply_and_reload(mail::report_silence{{1}, now.index}) == 1);
+  }
+  SUBCASE("after a false alarm") {
+    REQUIRE(apply_and_reload(mail::report_end{{1}, now.index}) == 1);
+  }
+  const auto seen = taken().seen;
+  apply_and_reload(mail::leave{{1}});
+  CHECK(taken().seen.placement != seen.placement);
+  CHECK(taken().contested.empty());
+  CHECK_FALSE(has_doubt());
+}
+
+TEST_CASE_FIXTURE(silence, "from version 6 on, a refusal proves no end, but a restart does") {
+  use_version(6);
+  add_host({{2}, 2}, false);
+  SUBCASE("after a silence") {
+    REQUIRE(report({1}) == 1);
+  }
+  SUBCASE("by itself") {}
+  apply_and_reload(mail::report_end{{1}, now.index});
+  CHECK(usage().hosts == 1);
+  CHECK(taken().doubted.size() == mail::slot_count);
+  add_host({{1}, 3});
+  CHECK_FALSE(has_doubt());
+}
+
+/// A message may have ended one of three voters without directories.
+struct endangered : silence {
+  endangered() {
+    use_version(6);
+    add_host({{2}, 2});
+    apply(mail::letter{"a"});
+    apply_and_reload(mail::report_end{{1}, now.index, {}, true});
+    apply(mail::letter{"b"});
+  }
+  void report_risk(bool lasts) { apply_and_reload(mail::report_end{{}, now.index, {}, lasts}); }
+};
+
+TEST_CASE_FIXTURE(endangered, "a suspect message waits until the cluster could survive a death") {
+  for (int i = 0; i < 10; ++i) {
+    CHECK(runnable() == std::vector<std::string>{"b"});
+    CHECK(used("deferred_trials") == 1);
+    wait(5s);
+    report_risk(true);
+  }
+  apply(mail::report_end{{}, {1}}); // from before the death
+  CHECK(runnable().size() == 1);
+  const auto seen = taken().seen;
+  SUBCASE("the leader reports that") {
+    report_risk(false);
+  }
+  SUBCASE("that report is lost") {
+    wait(mail::risk_time);
+  }
+  report_risk(true); // begins no new wait
+  CHECK(taken().seen.placement != seen.placement);
+  CHECK(runnable().size() == 2);
+  CHECK(used("deferred_trials") == 0);
+}
+
+TEST_CASE_FIXTURE(silence, "a message that has arrived after the end of a node is not suspect") {
+  use_version(6);
+  SUBCASE("its host has claimed no window") {}
+  SUBCASE("its host has a window") {
+    apply(mail::claim{host, 1, true, {}, taken().seen.placement, 16});
+  }
+  apply(mail::letter{"a"});
+  const auto reached = now.stamp;
+  pass(1ms);
+  apply(mail::letter{"b"});
+  add_host({{2}, 2});
+  apply_and_reload(mail::report_end_timed{{{1}, now.index, {}, true}, reached});
+  CHECK(runnable() == std::vector<std::string>{"b"});
+  CHECK(used("deferred_trials") == 1);
+}
+
+TEST_CASE_FIXTURE(endangered, "during a risk to the data, only a host on a client begins a trial") {
+  const auto taken_before = attempt_of("b");
+  CHECK_FALSE(apply(mail::begin{taken_before}));
+  apply(mail::introduce{host});
+  CHECK(attempt_of("b").turn > taken_before.turn);
+  CHECK(apply(mail::begin{attempt_of("a")}));
+}
+
+TEST_CASE_FIXTURE(silence, "a slot stays contested while an earlier host may still use it") {
+  use_version(6);
+  add_host({{2}, 2});
+  REQUIRE(apply(mail::report_end{{1}, now.index}) == 1);
+  add_host({{3}, 3});
+  REQUIRE(report({2}) == 1);
+  apply(mail::leave{{2}});
   CHECK(taken().contested.size() == mail::slot_count);
 }
 
@@ -144,7 +260,7 @@ struct successor : host_bench {
     const auto silent = apply(mail::join{{9}, 10s});
     apply(mail::introduce{silent, {{9}, 9}});
     apply(mail::enlist{silent});
-    start_host(5);
+    start_host();
     apply(mail::report_silence{{9}, now.index});
     run();
   }
@@ -174,10 +290,22 @@ TEST_CASE_FIXTURE(successor, "a handler that has seen a doubt runs once more whe
   CHECK(warnings.empty());
 }
 
+TEST_CASE_FIXTURE(successor, "a trial that has seen a doubt is repeated as a trial") {
+  post("k/a");
+  apply(mail::begin{actors.at("k/a")->open.value().of});
+  actors.at("k/a")->doubts = true;
+  end("k/a");
+  for (int i = 0; i < 10; ++i)
+    run(1s);
+  REQUIRE(runs("k/a"));
+  apply(mail::report_end{{1}, now.index});
+  CHECK(usage().set_aside == 1);
+}
+
 struct exposed : host_bench {
   exposed() {
     terms.contact_limit = 600ms;
-    start_host(5);
+    start_host();
   }
 
   /// Answers the polls of the host, but none of its calls to the leader.

@@ -85,20 +85,69 @@ TEST_CASE("a member begins with the first version that its tag names") {
   const auto machine = make_port<fresh>()->copy();
   const auto early = encode_command<fresh>(to_member<new_jobs>(queue<>::enqueue{}));
   const auto late = encode_command<fresh>(to_member<late_jobs>(queue<>::enqueue{}));
-  CHECK(since_in<fresh>(early) == 1);
-  CHECK(since_in<fresh>(late) == 2);
+  CHECK(since_in<fresh>(early, 11) == 1);
+  CHECK(since_in<fresh>(late, 11) == 2);
   CHECK(machine->apply(early, {}, nullptr));
   machine->use_version(2);
   CHECK(machine->apply(late, {}, nullptr));
-  CHECK(kind_of<fresh>().outdated_in(1).empty());
 }
 
-TEST_CASE("the log line and the refusal for an outdated member name the row to add") {
-  const std::string step = "add raises_member<2, versions_test::old_jobs, 3> to the version table, "
-                           "and set machine_version to 2";
-  CHECK(kind_of<released>().outdated_in(1).at(0).ends_with(step));
-  const auto command = encode_command<released>(to_member<old_jobs>(queue<>::set_paused{}));
-  CHECK(check_command<released>(command).error().detail.ends_with(step));
+struct with_own_version : rates {
+  void use_version(std::uint32_t) {}
+};
+struct only_named : rates {
+  static constexpr const char* service_name = "rates";
+};
+
+TEST_CASE("the protocol raises a structure, unless its owner passes the version") {
+  const auto in_protocol = []<class M>(M) {
+    const auto machine = make_port<M>()->copy_in(1, protocol_newest);
+    REQUIRE(machine->apply(encode_command<M>(one), {}, nullptr));
+    return saved(*machine);
+  };
+  CHECK(in_protocol(rates{}) == after_take<rates>(2));
+  CHECK(in_protocol(only_named{}) == after_take<rates>(2));
+  CHECK(in_protocol(derived{}) == after_take<rates>(1));
+  CHECK(in_protocol(containing{}) == after_take<rates>(1));
+  CHECK(in_protocol(with_own_version{}) == after_take<rates>(1));
+}
+
+TEST_CASE("a member without a number has the newest commands from protocol 12 on") {
+  const auto command = encode_command<released>(to_member<old_jobs>(queue<>::set_paused{"a"}));
+  CHECK(check_command<released>(command));
+  CHECK(since_in<released>(command, 11) > version_of<released>);
+  CHECK(since_in<released>(command, 12) == 1);
+  CHECK(make_port<released>()->copy_in(1, 11)->apply(command, {}, nullptr).error().code
+        == errc::rejected);
+  CHECK(make_port<released>()->copy_in(1, 12)->copy()->apply(command, {}, nullptr));
+  const auto& table = kind_of<released>().commands;
+  CHECK(table.is_within(command, 1, table.counts_in(1)));
+}
+
+TEST_CASE("check_compatibility runs the samples of a new file in the newest structures") {
+  const test_support::scratch releases;
+  const auto pause = to_member<old_jobs>(queue<>::set_paused{"a"});
+  REQUIRE(testing::check_compatibility<released>(releases.path(), pause));
+  const auto text = read_text_file(releases.path("version-1.txt")).value();
+  CHECK(text.find("protocol = " + std::to_string(protocol_newest)) != std::string::npos);
+  CHECK(text.find("rejected") == std::string::npos);
+  CHECK_FALSE(testing::check_compatibility<released>(releases.path(), pause).value().wrote);
+}
+
+struct adopted_jobs : adopted<queue<>> {};
+struct more_jobs : as_member<2, queue<>> {};
+struct adopting : combined<adopting, adopted_jobs, more_jobs> {
+  using versions = service_version<2, adds_member<2, more_jobs>>;
+};
+
+TEST_CASE("check_compatibility counts a sole structure from 1, so version 2 can adopt it") {
+  const test_support::scratch releases;
+  const queue<>::set_paused pause{"a"};
+  REQUIRE(testing::check_compatibility<queue<>>(releases.path(), pause));
+  CHECK(testing::check_compatibility<adopting>(releases.path(), to_member<adopted_jobs>(pause))
+            .value()
+            .versions
+        == std::vector{1U});
 }
 
 TEST_CASE("check_compatibility reports a changed first version") {
@@ -176,6 +225,15 @@ TEST_CASE("the value of a map gets a field from the version that raises_fields n
             .value();
   CHECK(decode_reply<parcels<3>::get>(reply).value()->value.cents == 70);
   CHECK(decode_reply<parcels<1>::get>(reply).value()->value.grams == 5);
+}
+
+TEST_CASE("the protocol switches on no field of the application") {
+  struct unnumbered : as_member<1, parcels<2>> {};
+  using service = post<unnumbered>;
+  const auto command = encode_command<service>(to_member<unnumbered>(parcels<2>::put{1, {5, 70}}));
+  CHECK(since_in<service>(command) > version_of<service>);
+  const auto machine = make_port<service>()->copy_in(1, protocol_newest);
+  CHECK(machine->apply(command, {}, nullptr).error().code == errc::version_not_in_use);
 }
 
 TEST_CASE("a build without the field or without its row refuses a command that sets the field") {

@@ -18,10 +18,12 @@ namespace test_support {
 /// range, so that it stays free.
 inline std::uint16_t free_port() {
   constexpr std::uint32_t lowest = 10'000;
-  constexpr std::uint32_t count = 20'000;
+  constexpr std::uint32_t count = 19'000;
   static std::atomic<std::uint32_t> next{std::random_device{}() % count};
   for (std::uint32_t tries = 0; tries < count; ++tries) {
-    const auto port = static_cast<std::uint16_t>(lowest + next++ % count);
+    const auto drawn = lowest + next++ % count;
+    // The gap has the fixed ports of tests/docs/commands.
+    const auto port = static_cast<std::uint16_t>(drawn < 17'000 ? drawn : drawn + 3'000);
     const understudy::descriptor probe{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
     sockaddr_in own{};
     own.sin_family = AF_INET;

@@ -37,7 +37,9 @@ NODECTL = next((one for one in PROGRAMS if one.endswith('/nodectl')),
 PATIENCE = 60  # seconds for one request
 DEADLINE = 120  # seconds for one wait
 
-_ports = iter(random.sample(range(10_000, 30_000), 1_000))
+# The gap has the fixed ports of tests/docs/commands.
+_free_range: list[int] = [*range(10_000, 17_000), *range(20_000, 32_000)]
+_ports = iter(random.sample(_free_range, 1_000))
 _scratch = tempfile.TemporaryDirectory()
 _processes: list['Process'] = []  # all that the test has not killed
 
@@ -179,6 +181,7 @@ class Node(Process):
     """`node` or a service, on free ports of loopback. Returns when it is ready, unless not `waits`.
 
     `link` is its address for other nodes. With an empty `link`, the node chooses that address.
+    It runs in memory, unless `flags` have `--data` or `--in-memory=false`.
     """
 
     def __init__(self, *flags: Word, command: Sequence[Word] = (NODE,), link: str | None = None,
@@ -188,6 +191,8 @@ class Node(Process):
         usual = ['--http', f'127.0.0.1:{http_port}']
         usual += ['--listen', self.link] if self.link else []
         usual += [] if '--drain' in flags else ['--drain', '0']
+        has_place = any(str(one).startswith(('--data', '--in-memory')) for one in flags)
+        usual += [] if has_place else ['--in-memory']
         usual += [] if polls else ['--no-polling']
         name = dict(itertools.pairwise(flags)).get('--name', f'the node at {self.link}')
         super().__init__(*command, *usual, *flags, name=str(name), **how)
@@ -219,7 +224,7 @@ class Node(Process):
         """Sends a request, and returns its connection without reading from it."""
         line = socket.create_connection(('127.0.0.1', self.port), PATIENCE)
         fields = ''.join(f'{name}: {value}\r\n' for name, value in (headers or {}).items())
-        line.sendall(f'{method} {path} HTTP/1.1\r\nHost: a\r\n{fields}\r\n'.encode())
+        line.sendall(f'{method} {path} HTTP/1.1\r\nHost: localhost\r\n{fields}\r\n'.encode())
         return line
 
     def metric(self, name: str) -> float:

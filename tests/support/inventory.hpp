@@ -4,7 +4,7 @@
 /// \file
 /// A state machine for tests of whole nodes.
 
-#include <understudy/api/caf_version.hpp>
+#include <understudy/api/machine_type_ids.hpp>
 #include <understudy/core/routing.hpp>
 #include <understudy/machine.hpp>
 
@@ -55,5 +55,5 @@ struct inventory {
 
 } // namespace test_support
 
-UNDERSTUDY_MESSAGES(test_inventory, test_support::inventory::restock,
-                    test_support::inventory::drop_everything, test_support::inventory::in_stock)
+UNDERSTUDY_MESSAGES_OF(test_inventory, test_support::inventory::restock,
+                       test_support::inventory::drop_everything, test_support::inventory::in_stock)

@@ -16,15 +16,12 @@ namespace test_support {
 /// member's zone, and a capital letter votes. So in "Aab" member 1 votes, and shares zone `a` with
 /// member 2.
 inline understudy::configuration zoned(std::string_view letters, std::uint32_t max_voters = 3) {
-  understudy::configuration in{.cluster = {42},
-                               .rules
-                               = {.max_voters = max_voters, .min_voters = std::min(3u, max_voters)},
-                               .protocol_version = understudy::zones_since};
+  understudy::configuration in{
+      .cluster = {42}, .rules = {.max_voters = max_voters, .min_voters = std::min(3u, max_voters)}};
   for (const char letter : letters) {
     const understudy::member_id id{in.members.size() + 1};
     in.members.push_back({.id = id,
                           .entered = {id.value},
-                          .protocol_version = understudy::zones_since,
                           .zone = std::string(1, static_cast<char>(std::tolower(letter)))});
     if (std::isupper(letter) != 0)
       in.voters.push_back(id);

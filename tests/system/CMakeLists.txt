@@ -69,6 +69,12 @@ understudy_test(service.topics
 understudy_test(service.ways_to_wait
   "${tests}/service/ways_to_wait" ${node} $<TARGET_FILE:callers_service>)
 
+add_executable(customers_service "${tests}/service/customers_service.cpp")
+understudy_program(customers_service understudy_public_code)
+target_link_libraries(customers_service PRIVATE understudy::compiled_service)
+understudy_test(service.customers
+  "${tests}/service/customers" $<TARGET_FILE:customers_service> ${nodectl})
+
 add_executable(bad_day_service "${tests}/service/bad_day_service.cpp")
 understudy_program(bad_day_service understudy_public_code)
 target_link_libraries(bad_day_service PRIVATE understudy::compiled_service)
@@ -108,15 +114,12 @@ understudy_program(few_threads understudy_public_code)
 target_link_libraries(few_threads PRIVATE understudy_test_main)
 understudy_test(named.few_threads few_threads)
 
-# An update of a cluster that begins with table version 1.
-add_executable(node_1 "${PROJECT_SOURCE_DIR}/tools/programs/node.cpp")
-understudy_program(node_1 understudy_public_code)
-target_link_libraries(node_1 PRIVATE understudy::compiled_service)
-target_compile_definitions(node_1 PRIVATE NODE_MACHINE_VERSION=1)
-understudy_test(node_program.update
-  "${tests}/node_program/update" $<TARGET_FILE:node_1> ${node} ${nodectl})
 understudy_test(node_program.update_with_work
   "${tests}/node_program/update_with_work" ${node} ${nodectl})
+
+if(TARGET orders)
+  include(releases.cmake)
+endif()
 
 # The first command of the README, with fewer nodes.
 understudy_test(example.cluster_demo
@@ -129,9 +132,11 @@ understudy_test(system.paused_demo
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
 understudy_test(ui.browser "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
 understudy_test(ui.chat "${tests}/ui/chat" $<TARGET_FILE:chat> $<TARGET_FILE:callers_service>)
+understudy_test(ui.sites "${tests}/ui/sites" ${node} ${nodectl} $<TARGET_FILE:customers_service>)
+understudy_test(node_program.strangers "${tests}/node_program/strangers" ${node} ${nodectl})
 understudy_test(node_program.readers "${tests}/node_program/readers" ${node})
 understudy_test(node_program.openapi "${tests}/node_program/openapi" ${node})
-set_tests_properties(example.cluster_demo ui.browser ui.chat PROPERTIES RUN_SERIAL ON)
+set_tests_properties(example.cluster_demo ui.browser ui.chat ui.sites PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS store scale quiet_watcher limits proxy)
   understudy_test(node_program.${script} "${tests}/node_program/${script}" ${node})

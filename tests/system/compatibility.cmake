@@ -1,17 +1,19 @@
-# The examples of the releases must compile and work unchanged. compatibility/ has a folder for each
-# release, with the examples that differ from those of all earlier releases.
+# Compares today's code with the previous release, whose sources come from the git history.
 
-# Simulated runs in which half of the nodes have the monitor or the raft core of the last release.
-# They need its commit.
-file(STRINGS "${PROJECT_SOURCE_DIR}/CHANGELOG.md" release REGEX "^## .*: commit " LIMIT_COUNT 1)
+set(changelog "${PROJECT_SOURCE_DIR}/CHANGELOG.md")
+file(STRINGS "${changelog}" release REGEX "^## .*: commit " LIMIT_COUNT 1)
 string(REGEX REPLACE ".* " "" release "${release}")
 execute_process(COMMAND git cat-file -e ${release} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
   RESULT_VARIABLE lacks_release OUTPUT_QUIET ERROR_QUIET)
+
+function(understudy_skip_without_history test)
+  understudy_test(${test} sh -c "echo 'the history lacks commit ${release}' && exit 77")
+endfunction()
+
+# Simulated runs in which half of the nodes have the monitor or the raft core of that release.
 if(lacks_release)
-  foreach(part IN ITEMS monitor core)
-    understudy_test(compatibility.released_${part}
-      sh -c "echo 'the history lacks commit ${release}' && exit 77")
-  endforeach()
+  understudy_skip_without_history(compatibility.released_monitor)
+  understudy_skip_without_history(compatibility.released_core)
 else()
   set(sources "${tests}/testing/released_monitor")
   set(copy "${CMAKE_CURRENT_BINARY_DIR}/monitor_of_${release}")
@@ -41,7 +43,7 @@ if(NOT UNDERSTUDY_CAF)
   return()
 endif()
 
-function(understudy_released target source library)
+function(understudy_example target source library)
   cmake_path(GET source STEM name)
   add_executable(${target} "${source}")
   understudy_program(${target} ${library})
@@ -61,69 +63,34 @@ function(understudy_released target source library)
   endif()
 endfunction()
 
-# A file that equals a current example, apart from its list of messages, is built only once.
-understudy_glob(current "${PROJECT_SOURCE_DIR}"
-  examples/services/*.cpp examples/nodes/*.cpp examples/extending/*.cpp)
-understudy_glob(released "${PROJECT_SOURCE_DIR}"
-  tests/compatibility/*_release/*.cpp tests/compatibility/*_release/starter/*.cpp)
-foreach(file IN LISTS current released)
-  set(source "${PROJECT_SOURCE_DIR}/${file}")
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${source}")
-  file(READ "${source}" text)
-  string(REGEX REPLACE "UNDERSTUDY_MESSAGES(_OF)?[(][^)]*[)]" "" text "${text}")
-  string(SHA1 hash "${text}")
-  if(file MATCHES "^tests/compatibility/(.*)/(.*)[.]cpp$")
-    string(MAKE_C_IDENTIFIER ${CMAKE_MATCH_1}_${CMAKE_MATCH_2} target)
-    if(NOT hash IN_LIST built)
-      understudy_released(${target} "${source}" understudy_public_code understudy::compiled_testing)
-      add_dependencies(stage_released ${target})
-    endif()
-    list(APPEND released_sources "${source}")
-  endif()
-  list(APPEND built ${hash})
-endforeach()
-
-# Each program must also work with the headers alone. An optimized build of one takes minutes.
+# Each example must also work with the headers alone. An optimized build of one takes minutes.
 # So most are only compiled, which finds a missing inline function too. Two services are linked.
 # The program header_only below has the link line of a program that is no service.
+set(today "${PROJECT_SOURCE_DIR}/examples")
+set(programs services/*.cpp nodes/*.cpp extending/*.cpp starter/*.cpp)
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  add_library(released_header_only OBJECT ${released_sources})
-  add_dependencies(stage_headers released_header_only)
-  understudy_program(released_header_only understudy::service)
-  set_target_properties(released_header_only PROPERTIES COMPILE_WARNING_AS_ERROR ON
+  understudy_glob(sources "${today}" ${programs})
+  list(TRANSFORM sources PREPEND "${today}/")
+  add_library(examples_header_only OBJECT ${sources})
+  add_dependencies(stage_headers examples_header_only)
+  understudy_program(examples_header_only understudy::service)
+  set_target_properties(examples_header_only PROPERTIES COMPILE_WARNING_AS_ERROR ON
     CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
   foreach(name IN ITEMS bank job_service)
-    understudy_released(${name}_header_only "${tests}/compatibility/fifth_release/${name}.cpp"
-      understudy::understudy)
+    understudy_example(${name}_header_only "${today}/services/${name}.cpp" understudy::understudy)
     target_compile_options(${name}_header_only PRIVATE -O0)
     add_dependencies(stage_headers ${name}_header_only)
   endforeach()
 endif()
 
-# The order service of each release. Its test also reads the data that this release has stored.
-if(TARGET orders)
-  understudy_glob(services "${tests}/compatibility" *_release/orders/service.cpp)
-  foreach(service IN LISTS services)
-    string(REGEX REPLACE "/.*" "" release ${service})
-    set(folder "${tests}/compatibility/${release}/orders")
-    understudy_released(${release}_orders_service "${folder}/service.cpp" understudy_public_code
-      understudy::httplib)
-    add_dependencies(stage_released ${release}_orders_service)
-    add_executable(${release}_orders_test "${folder}/test.cpp")
-    understudy_program(${release}_orders_test understudy_public_code)
-    target_link_libraries(${release}_orders_test PRIVATE understudy::compiled_testing)
-    if(EXISTS "${folder}/handlers.cpp")
-      target_sources(${release}_orders_service PRIVATE "${folder}/handlers.cpp")
-      target_sources(${release}_orders_test PRIVATE "${folder}/handlers.cpp")
-    endif()
-    understudy_test(compatibility.${release}_orders_test
-      ${release}_orders_test "${folder}/releases")
-  endforeach()
-  understudy_test(system.orders_update "${tests}/system/orders_update"
-    $<TARGET_FILE:orders> $<TARGET_FILE:nodectl>
-    $<TARGET_FILE:sixth_release_orders_service> $<TARGET_FILE:seventh_release_orders_service>)
+# This program compiles the engine with its own code. It includes every header, so that the test odr
+# finds definitions that lack `inline`.
+understudy_example(header_only "${today}/nodes/smallest_cluster.cpp" understudy::understudy)
+target_compile_options(header_only PRIVATE "-include${understudy_every_header}")
+understudy_test(odr.check "${tests}/odr/check" $<TARGET_OBJECTS:header_only>)
 
-  # One program has all builds of a further service, because they share most of their code.
+# One program has all builds of a service, because they share most of their code.
+if(TARGET orders)
   add_executable(ticket_shop "${tests}/compatibility/ticket_shop.cpp")
   understudy_program(ticket_shop understudy_public_code)
   target_link_libraries(ticket_shop PRIVATE understudy::compiled_service)
@@ -131,16 +98,63 @@ if(TARGET orders)
     $<TARGET_FILE:ticket_shop> $<TARGET_FILE:nodectl>)
 endif()
 
-# This program only has to compile.
-add_library(own_names OBJECT "${tests}/compatibility/own_names.cpp")
-understudy_program(own_names understudy_public_code)
-set_target_properties(own_names PROPERTIES
-  CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
-add_dependencies(stage_manual own_names)
+# The examples of the release must work with today's headers after the changelog's upgrade steps.
+if(lacks_release)
+  understudy_skip_without_history(compatibility.released_orders_test)
+  understudy_skip_without_history(system.orders_update)
+  return()
+endif()
+set(upgrade "${tests}/compatibility/upgrade")
+set(copy "${CMAKE_CURRENT_BINARY_DIR}/upgraded_${release}")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${changelog}" "${upgrade}")
+execute_process(COMMAND "${upgrade}" ${release} "${copy}" COMMAND_ERROR_IS_FATAL ANY)
+set(released "${copy}/examples")
 
-# This program compiles the engine with its own code. It includes every header, so that the test odr
-# finds definitions that lack `inline`.
-understudy_released(header_only "${tests}/compatibility/first_release/smallest_cluster.cpp"
-  understudy::understudy)
-target_compile_options(header_only PRIVATE "-include${understudy_every_header}")
-understudy_test(odr.check "${tests}/odr/check" $<TARGET_OBJECTS:header_only>)
+# Sets `out` to true if today's examples have the same source, and the same headers beside it.
+function(understudy_is_unchanged out source)
+  set(${out} OFF PARENT_SCOPE)
+  cmake_path(GET source PARENT_PATH folder)
+  file(STRINGS "${released}/${source}" headers REGEX "^#include \"")
+  list(TRANSFORM headers REPLACE "^#include \"(.*)\".*" "${folder}/\\1")
+  foreach(file IN LISTS source headers)
+    if(NOT EXISTS "${today}/${file}")
+      return()
+    endif()
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${today}/${file}")
+    file(SHA1 "${today}/${file}" new)
+    file(SHA1 "${released}/${file}" old)
+    if(NOT new STREQUAL old)
+      return()
+    endif()
+  endforeach()
+  set(${out} ON PARENT_SCOPE)
+endfunction()
+
+# The tests of today's examples cover the unchanged ones.
+understudy_glob(sources "${released}" ${programs})
+foreach(source IN LISTS sources)
+  understudy_is_unchanged(is_unchanged ${source})
+  if(NOT is_unchanged)
+    string(REGEX REPLACE "^(services|nodes|extending)/|[.]cpp$" "" name ${source})
+    string(MAKE_C_IDENTIFIER released_${name} target)
+    understudy_example(${target} "${released}/${source}"
+      understudy_public_code understudy::compiled_testing)
+    add_dependencies(stage_released ${target})
+  endif()
+endforeach()
+
+# The test of the order service also reads the data that the release has recorded.
+if(TARGET orders)
+  set(folder "${released}/orders")
+  add_library(released_orders_handlers OBJECT "${folder}/handlers.cpp")
+  understudy_program(released_orders_handlers understudy_public_code)
+  understudy_example(released_orders "${folder}/service.cpp"
+    understudy_public_code released_orders_handlers understudy::httplib)
+  add_executable(released_orders_test "${folder}/test.cpp")
+  understudy_program(released_orders_test understudy_public_code)
+  target_link_libraries(released_orders_test PRIVATE
+    released_orders_handlers understudy::compiled_testing)
+  understudy_test(compatibility.released_orders_test released_orders_test "${folder}/releases")
+  understudy_test(system.orders_update "${tests}/system/orders_update"
+    $<TARGET_FILE:orders> $<TARGET_FILE:nodectl> $<TARGET_FILE:released_orders>)
+endif()

@@ -50,16 +50,12 @@ struct other_draft : builds::marked_field {
 /// Three durable nodes, which begin with the build `Old`.
 template <class Old> class update : public testing::simulation<builds::shop<builds::first>> {
 public:
-  /// The cluster begins with version `protocol`. A restarted node knows all versions.
-  explicit update(std::uint64_t seed, std::uint32_t protocol = protocol_newest)
-      : simulation{{.durable = 1}, seed} {
-    cluster().protocol = [protocol](const member&) { return protocol; };
+  explicit update(std::uint64_t seed) : simulation{{.durable = 1}, seed} {
     use_other_build<builds::shop<Old>>();
     all = {found("a")};
     all.push_back(enter("b"));
     all.push_back(enter("c"));
     run_for(3s);
-    cluster().protocol = {};
   }
 
   template <class Build> void restart_with(member_id node) {
@@ -79,16 +75,6 @@ public:
     return got ? errc::none : got.error().code;
   }
 
-  /// Raises the protocol, and returns `pause` after the leader has committed that.
-  void raise_protocol(interval pause) {
-    const auto in_use
-        = [&] { return cluster().look(leader()).committed.content->protocol_version; };
-    REQUIRE(in_use() < protocol_newest);
-    give_order(all[0], use_protocol_version{protocol_newest});
-    REQUIRE(run_until([&] { return in_use() == protocol_newest; }, 10s));
-    run_for(pause);
-  }
-
   /// Requests version 2, and returns true if the cluster uses it after `time`.
   bool switches(interval time = 3s) {
     give_order(all[0], use_machine_version{2});
@@ -106,9 +92,8 @@ public:
 
 /// The monitor of a founder with the first build, beside a log that the test can write.
 struct one_monitor : membership_test::bench {
-  explicit one_monitor(std::uint32_t protocol) {
+  one_monitor() {
     auto own = founder(1);
-    own.self.protocol_version = protocol;
     own.types = wire::detail::types_of(*builds::port<builds::first>());
     start(own);
     run(1s);
@@ -116,7 +101,7 @@ struct one_monitor : membership_test::bench {
 
   template <class Build> detail::recorded_layout record() {
     auto next = content();
-    next.layout = detail::layout_for(next, wire::detail::types_of(*builds::port<Build>()));
+    next.layout = wire::detail::types_of(*builds::port<Build>()).record_in(next.machine_version);
     put(next);
     run(1s);
     return next.layout;
@@ -177,31 +162,6 @@ TEST_CASE("the switch waits until all members have the same draft, apart from th
   }
 }
 
-TEST_CASE("a switch just after a rise of the protocol waits for the drafts") {
-  for (const auto protocol : {layouts_since - 1, layouts_since})
-    for (const interval pause : {0ms, 1ms, 2ms, 4ms, 8ms, 16ms}) {
-      CAPTURE(protocol);
-      CAPTURE(pause);
-      for (const bool differs : {true, false}) {
-        update<builds::first> run{1, protocol};
-        for (const auto node : run.all)
-          differs&& node == run.all.back() ? run.restart_with<other_draft>(node)
-                                           : run.restart_with<builds::marked_field>(node);
-        run.raise_protocol(pause);
-        CHECK(run.switches(differs ? 8s : 1s) == !differs);
-      }
-    }
-}
-
-TEST_CASE("a stopped member that declares no draft delays the switch only for seconds") {
-  update<builds::first> run{1, layouts_since - 1};
-  for (const auto node : run.all)
-    run.restart_with<builds::marked_field>(node);
-  run.crash(run.leader() == run.all[1] ? run.all[2] : run.all[1]);
-  run.raise_protocol(0ms);
-  CHECK(run.switches(6s));
-}
-
 TEST_CASE("a member withdraws its draft after a rollback, and drafts delay no command") {
   update<builds::first> run{1};
   run.restart_with<other_draft>(run.all[1]);
@@ -236,18 +196,9 @@ TEST_CASE("nodes that found a cluster together record a layout only once all of 
 }
 
 TEST_CASE("a member that has missed a new record stops if it would misread the data") {
-  one_monitor node{protocol_newest};
+  one_monitor node;
   CHECK_THROWS_WITH_AS(node.record<builds::swapped_fields>(), doctest::Contains("has moved"),
                        invariant_broken);
-}
-
-TEST_CASE("a record gains a command only from the protocol on that counts commands") {
-  using detail::command_counts_since;
-  for (const auto protocol : {command_counts_since - 1, command_counts_since}) {
-    one_monitor node{protocol};
-    const auto recorded = node.record<without_sell>();
-    CHECK((node.content().layout == recorded) == (protocol < command_counts_since));
-  }
 }
 
 } // namespace layout_scenarios_test

@@ -21,18 +21,8 @@ namespace {
 constexpr std::uint32_t limit = 8;
 
 struct cluster : test_support::scripted_cluster {
-  /// Has three durable nodes, which use the version `protocol` and know the newest.
-  explicit cluster(std::uint32_t protocol = protocol_newest)
-      : scripted_cluster{0, {.rules = {.max_voters = 3, .sessions_max = limit}, .durable = 1}} {
-    run.protocol = [=](const member&) { return protocol; };
-    a = run.found("a");
-    rest();
-    b = run.enter("b");
-    rest();
-    c = run.enter("c");
-    rest();
-    run.protocol = {};
-  }
+  cluster()
+      : scripted_cluster{3, {.rules = {.max_voters = 3, .sessions_max = limit}, .durable = 1}} {}
 
   errc call(member_id at, request_body what) {
     const auto asked = run.call(at, std::move(what));
@@ -75,17 +65,6 @@ TEST_CASE("nodes that restart get their sessions, although callers get none") {
     CHECK(x.write(node) == errc::none);
     CHECK(x.call(node, open_session{}) == errc::too_many_sessions);
   }
-}
-
-TEST_CASE("a cluster that is updated at its limit of sessions writes again after the last step") {
-  cluster x{understudy::detail::member_sessions_since - 1};
-  x.leak_sessions();
-  x.restart_in_turn();
-  CHECK(x.write(x.b) == errc::too_many_sessions);
-  x.run.give_order(x.a, use_protocol_version{});
-  x.run.run_for(3s);
-  for (const auto node : {x.a, x.b, x.c})
-    CHECK(x.write(node) == errc::none);
 }
 
 } // namespace session_scenarios_test

@@ -56,23 +56,6 @@ TEST_CASE("Z1: nodes that found a cluster together begin with voters in all zone
   CHECK(x.run.rules().counters().joint == 0);
 }
 
-TEST_CASE("Z8: members that named their zones before an update declare them after its last step") {
-  cluster x;
-  x.run.protocol = [](const member& m) { return m.name == "b" ? zones_since - 1 : zones_since; };
-  x.found_together();
-  x.run.protocol = {};
-  x.run.restart(x.nodes[1]);
-  x.rest();
-  CHECK_FALSE(x.newest().mentions_zones());
-  CHECK_FALSE(x.is_spread());
-
-  x.run.give_order(x.nodes[4], use_protocol_version{zones_since});
-  x.rest();
-  CHECK(x.is_spread());
-  for (const auto id : x.nodes)
-    CHECK(zone_of(x.newest(), id) == x.run.zones[x.run.name_of(id)]);
-}
-
 TEST_CASE("the admission policy sees the zone of a newcomer") {
   simulation_options options;
   options.membership.admission = [](const member& newcomer, const configuration&) {

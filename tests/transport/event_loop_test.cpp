@@ -97,7 +97,7 @@ struct quick_ledger : ledger {
 
 } // namespace event_loop_test
 
-UNDERSTUDY_MESSAGES(event_loop_test, event_loop_test::ledger::book)
+UNDERSTUDY_MESSAGES_OF(event_loop_test, event_loop_test::ledger::book)
 
 namespace event_loop_test {
 

@@ -72,8 +72,8 @@ struct library {
 
 } // namespace faulty_network_test
 
-UNDERSTUDY_MESSAGES(faulty_network_test, faulty_network_test::library::add,
-                    faulty_network_test::library::read)
+UNDERSTUDY_MESSAGES_OF(faulty_network_test, faulty_network_test::library::add,
+                       faulty_network_test::library::read)
 
 namespace faulty_network_test {
 

@@ -53,7 +53,7 @@ struct ledger {
 
 } // namespace tcp_network_test
 
-UNDERSTUDY_MESSAGES(tcp_network_test, tcp_network_test::ledger::book)
+UNDERSTUDY_MESSAGES_OF(tcp_network_test, tcp_network_test::ledger::book)
 
 namespace tcp_network_test {
 
@@ -354,12 +354,7 @@ TEST_CASE_FIXTURE(fixture, "a durable node that does not show its starts cannot 
   o.directory = disk.path("a");
   std::filesystem::create_directories(o.directory);
   tcp_options tcp{.listen = free_place()};
-  SUBCASE("it has its own store") {
-    o.store = store_in(std::exchange(o.directory, {}));
-  }
-  SUBCASE("it uses an older protocol") {
-    tcp.protocol_max = 2;
-  }
+  o.store = store_in(std::exchange(o.directory, {}));
   o.network = over_tcp(tcp);
   auto before = start(o);
   wait(before, [](const node_status& s) { return s.ready; });

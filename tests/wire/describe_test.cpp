@@ -16,10 +16,11 @@ namespace describe_test {
 using namespace understudy;
 using wire::detail::description_of;
 using wire::detail::form;
+using wire::detail::naming;
 using texts = std::vector<std::string>;
 
-template <class T> std::string fields_of(json_form shown = json_form::compatible) {
-  const auto type = description_of(T{}, {}, shown);
+template <class T> std::string fields_of(naming how = naming::json) {
+  const auto type = description_of(T{}, {}, how);
   std::string names;
   for (const auto& part : type->parts)
     names += " " + part.name;
@@ -120,7 +121,6 @@ private:
 TEST_CASE("fields that no binding reaches go by position") {
   CHECK(fields_of<couple<couple<int, bool>, std::vector<int>>>() == "left right");
   CHECK(fields_of<couple<derived, int>>() == "left right");
-  CHECK(fields_of<with_array>() == "0");
   CHECK(fields_of<derived>() == "left right 2 most");
   CHECK(fields_of<tagged>() == "0");
   CHECK(fields_of<with_bits>() == "0");
@@ -148,9 +148,16 @@ struct with_anything : couple<int, int> {
 };
 
 TEST_CASE("arrays and explicit constructors leave the names of the other fields alone") {
-  CHECK(fields_of<mixed>(json_form::readable) == "code grid last");
+  CHECK(fields_of<mixed>() == "code grid last");
   CHECK(description_of(mixed{})->omitted == texts{"one", "two", "maybe", "anything"});
-  CHECK(fields_of<with_anything>(json_form::readable) == "left right");
+  CHECK(fields_of<with_anything>() == "left right");
+  CHECK(fields_of<with_array>() == "whole");
+}
+
+TEST_CASE("the files of releases keep positions for such fields") {
+  CHECK(fields_of<mixed>(naming::recorded) == "0 1 2");
+  CHECK(fields_of<with_anything>(naming::recorded) == "0 1");
+  CHECK(fields_of<with_array>(naming::recorded) == "0");
 }
 
 struct counted {

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -180,7 +181,45 @@ TEST_CASE("a record of release 0.7.0 gives no warning, and gets renewed") {
   CHECK_FALSE(own.extends(own.record_in(1)));
 }
 
-TEST_CASE("an inherited serialize gives a warning only if it loses fields") {
+template <class Field> struct login {
+  std::vector<Field> until;
+};
+struct session {
+  std::optional<std::chrono::steady_clock::time_point> until;
+};
+struct longer_session {
+  std::optional<std::chrono::steady_clock::time_point> until;
+  std::chrono::steady_clock::time_point seen;
+};
+
+TEST_CASE("another sign or unit of time is refused, unless an operator accepts it") {
+  using namespace std::chrono;
+  CHECK(is_refused<login<seconds>, login<milliseconds>>("--accept-types"));
+  CHECK(is_refused<login<sys_seconds>, login<sys_time<milliseconds>>>("login"));
+  CHECK(is_refused<login<unsigned>, login<int>>("`unsigned int` is now `int`"));
+  CHECK(is_refused<std::int8_t, std::uint8_t>());
+  CHECK_FALSE(is_refused<long, long long>());
+  CHECK_FALSE(is_refused<duration<long>, duration<long long>>());
+  CHECK_FALSE(is_refused<std::string, std::vector<std::uint8_t>>());
+  CHECK_FALSE(is_refused<ledger<seconds>, ledger<milliseconds>>());
+  auto accepting = build<login<int>>();
+  accepting.overrides = true;
+  CHECK(accepting.check(build<login<unsigned>>().record_in(1)));
+}
+
+TEST_CASE("a time of steady_clock is refused in a new field, and has a warning in a recorded one") {
+  const detail::recorded_layout nothing;
+  const auto recorded = build<session>().record_in(1);
+  CHECK(build<session>().check_clocks(&nothing).error().detail.starts_with("session::until: a"));
+  CHECK(build<session>().check(recorded).value().starts_with("session::until: a time of steady"));
+  CHECK(build<session>().check_clocks(nullptr).value() != "");
+  CHECK_FALSE(build<longer_session>().check_clocks(&recorded));
+  CHECK(build<login<std::chrono::sys_seconds>>().check_clocks(&nothing) == "");
+}
+
+TEST_CASE("an inherited serialize is refused only if it loses fields") {
+  CHECK_FALSE(build<refund>().check_own());
+  CHECK(build<audit>().check_own());
   CHECK(build<refund>().omitted_fields().at(0).find("refund: it inherits") != std::string::npos);
   CHECK(build<audit>().omitted_fields().empty());
   CHECK(build<fee>().omitted_fields().empty());
@@ -210,7 +249,7 @@ TEST_CASE("the values of an enum without a fixed type cannot change places") {
   CHECK(is_refused<first::color, second::color>("`red` has another number"));
 }
 
-TEST_CASE("a duration of another standard library gives a warning that names the cause") {
+TEST_CASE("a duration of another standard library is refused, with the cause") {
   using wire::detail::layout_node;
   const auto duration = [](const char* type, const char* count) {
     return layout_node{.sort = wire::detail::shape_sort::record,
@@ -220,9 +259,8 @@ TEST_CASE("a duration of another standard library gives a warning that names the
   const auto gnu = duration("std::chrono::duration<long, std::ratio<1l, 1000000000l> >", "long");
   const auto llvm = duration("", "long long");
   for (const auto& found : {wire::detail::layout_comparison{gnu, llvm}, {llvm, gnu}}) {
-    REQUIRE(found.doubts.size() == 1);
-    CHECK(found.doubts.begin()->find("one standard library") != std::string::npos);
-    CHECK(found.proofs.empty());
+    REQUIRE(found.proofs.size() == 1);
+    CHECK(found.proofs.begin()->find("one standard library") != std::string::npos);
   }
 }
 

@@ -165,17 +165,45 @@ TEST_CASE("a field beyond the version of its state machine is an error") {
                     "a field is added_in<3>, but the state machine has version 2: raise it");
 }
 
-TEST_CASE("a reader that skips a field warns once") {
-  static std::vector<std::string> lines;
-  wire::detail::skipped_layers_log = [](std::string_view line) { lines.emplace_back(line); };
-  const auto data = wire::encode_layered(part<3>{});
-  CHECK(wire::decode_layered<part<3>>(data.view(), "reply"));
-  CHECK(wire::decode_layered<part<3>>(wire::encode_layered(part<2>{}).view(), "reply"));
-  CHECK(lines.empty());
-  CHECK(wire::decode_layered<part<2>>(data.view(), "reply"));
-  CHECK(wire::decode_layered<part<1>>(data.view(), "reply"));
-  REQUIRE(lines.size() == 1);
-  CHECK(lines[0].starts_with("understudy: a reply has fields of version 3"));
+struct old_note {
+  int text = 0;
+};
+struct new_note {
+  int text = 0;
+  int color = 7;
+  using added = added_fields<2, &new_note::color>;
+};
+struct store {
+  std::map<int, std::optional<old_note>> notes;
+};
+struct erase {
+  int key = 0;
+};
+
+TEST_CASE("a value that was read without a newer field cannot be written, even in a container") {
+  const auto data = wire::encode_layered(std::vector<new_note>(1));
+  REQUIRE(wire::decode_layered<std::vector<new_note>>(data.view(), "reply"));
+  CHECK_NOTHROW(wire::detail::check_whole(new_note{}));
+  CHECK_NOTHROW(wire::detail::check_whole(store{}));
+  REQUIRE(wire::decode_layered<std::vector<old_note>>(data.view(), "reply"));
+  CHECK_THROWS_AS(wire::detail::check_whole(store{}), wire::malformed);
+  CHECK_NOTHROW(wire::detail::check_whole(erase{}));
+}
+
+TEST_CASE("a canonical encoding hides the order of a hash table and the sign of a NaN") {
+  using table = std::unordered_map<int, double>;
+  const auto nan = std::numeric_limits<double>::quiet_NaN();
+  const auto bytes_of = [](const table& items, double odd) {
+    return wire::encode(items, odd, std::vector{odd, -1.0}, std::array{odd}, std::optional{odd});
+  };
+  const table first{{1, 1.0}, {2, -0.0}};
+  const table second{{2, -0.0}, {1, 1.0}};
+  const auto plain = bytes_of({}, -2.5);
+  CHECK(bytes_of(first, 0) != bytes_of(second, 0));
+  CHECK(bytes_of({}, nan) != bytes_of({}, -nan));
+  const wire::detail::canonical_encoding here;
+  CHECK(bytes_of(first, nan) == bytes_of(second, -nan));
+  CHECK(bytes_of({}, -2.5) == plain);
 }
 
 } // namespace versioned_test

@@ -18,6 +18,7 @@
 #include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_messages.hpp>
+#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/passing_refusal.hpp>
 #include <understudy/forwarding/call_lobby.hpp>
@@ -288,8 +289,10 @@ private:
     auto slot = callers_.remove(answer->id);
     if (!answer->result && slot.changes_data())
       detail::mark_if_passing(answer->result.error());
-    if (!answer->result)
+    if (!answer->result) {
+      detail::take_code(answer->result.error());
       this->shared().reword(answer->result.error());
+    }
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
       this->shared().replies->post(answering(std::move(slot), std::move(answer->result)));
     else if (slot.has_future())

@@ -57,7 +57,7 @@ struct leave_from_outside {
 
 /// Calls `look` with the monitor.
 struct look_from_outside {
-  std::function<void(const monitor&)> look = {};
+  std::function<void(monitor&)> look = {};
 };
 
 /// Asks all members for their reports.

@@ -71,8 +71,7 @@ private:
     cluster_survey begun{this->shared().board.read()};
     std::set<member_id> members;
     for (const auto& m : begun.own.members)
-      if (begun.can_report(m))
-        members.insert(m.id);
+      members.insert(m.id);
     const auto finish
         = [slot = wish.slot, own = std::move(begun.own)](expected<surveyor::reports> all) {
             slot->answer(

@@ -11,6 +11,7 @@
 #include <understudy/actors/shell/shell.hpp>
 #include <understudy/api/keeper_actor.hpp>
 #include <understudy/core/tools/polling_rule.hpp>
+#include <understudy/recovery/sum_file.hpp>
 #include <understudy/replica/replica.hpp>
 
 #include <memory>
@@ -24,7 +25,7 @@ class keeper_work final : public shell_work<replica> {
 public:
   keeper_work(keeper_actor& self, keeper_task task)
       : shell_work{self, std::move(task.shared), std::move(task.state)}, keeper_{self},
-        polling_{task.poll_limit}, sums_{std::move(task.sums)} {}
+        polling_{task.poll_limit} {}
 
   [[nodiscard]] caf::behavior handlers() {
     return typed_handlers_for<shell_handle<>>()
@@ -50,9 +51,8 @@ private:
   }
 
   void settled() override {
-    if (const auto& own = part<replica>(); sums_ && !own.stopped())
-      if (const auto& sums = own.sums())
-        sums_->offer(*sums);
+    if (const auto* own = part<replica>().sums())
+      shared().sums->offer(*own);
     while (!has_mail(keeper_) && polling_.polls(now()))
       std::this_thread::yield();
     if (has_mail(keeper_)) // it may be for a handler of the application
@@ -61,15 +61,13 @@ private:
 
   void closing() override { keeper_.node_closes(); }
   void ending() override {
-    if (sums_)
-      sums_->store();
+    shared().sums->store();
     keeper_.actor_ends();
   }
 
   keeper_actor& keeper_;
   polling_rule polling_;
   std::uint32_t version_ = 0;
-  std::shared_ptr<detail::sum_file> sums_;
 };
 
 UNDERSTUDY_SEAM keeper_actor::keeper_actor(caf::actor_config& config,

@@ -41,7 +41,6 @@ namespace understudy {
 struct node_hooks {
   std::function<void(const node_event&)> on_event = {};
   log_sink log = log_to_stderr;
-  decltype(machine_kind::outdated_in) outdated_in = nullptr;
 };
 
 class supervisor final : public caf::event_based_actor {
@@ -171,24 +170,13 @@ private:
     if (what.what == node_event::kind::enter_failed || what.what == node_event::kind::evicted)
       shared_->board.update(
           [&](status_notes& notes) { notes.obstacle = {what.code, what.detail}; });
-    if (hooks_.outdated_in && what.leader)
-      report_machine();
+    if (what.leader && !std::exchange(has_reported_types_, true))
+      for (const auto& line : wire::detail::unsupported_types())
+        complain(line);
     if (hooks_.on_event)
       hooks_.on_event(what);
     for (const auto& who : subscribers_)
       post(origin_of(*this), forget_type(who), what);
-  }
-
-  /// Logs outdated structures and unsupported types once, as soon as the node knows the version
-  /// that its cluster uses.
-  void report_machine() {
-    const auto now = shared_->board.read();
-    if (!now.member(now.id))
-      return;
-    for (const auto& line : std::exchange(hooks_.outdated_in, nullptr)(now.machine_version))
-      complain(line);
-    for (const auto& line : wire::detail::unsupported_types())
-      complain(line);
   }
 
   template <class What> void complain(const What& what) {
@@ -301,6 +289,7 @@ private:
   std::set<std::string> subjects_; ///< of the mistakes in the log
   std::uint64_t further_mistakes_ = 0;
   std::size_t alive_ = 0;
+  bool has_reported_types_ = false;
   bool stopping_ = false;
   bool broken_ = false;
 };

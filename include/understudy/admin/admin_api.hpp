@@ -34,8 +34,9 @@ public:
       : service_{of}, routes_{make_routes(more)} {}
 
   /// Executes any request. `port_guard` checks its token and origin first. This object must exist
-  /// until it has called `reply`.
-  void answer(const http_request& asked, const http_reply& reply) {
+  /// until it has called `to`. An error has its whole text.
+  void answer(const http_request& asked, const http_reply& to) {
+    const http_reply reply = [to](http_answer got) { to(detail::revealed(std::move(got))); };
     const auto found = find_route(routes_, asked);
     found ? (*found)->serve(*this, asked, reply) : reply(found.error());
   }

@@ -28,31 +28,32 @@
 
 namespace understudy::web {
 
-/// Returns the status with the result of a survey. Each member has `replies`, which is null if the
-/// member's release has no surveys. A member that has replied also has its own `report`.
+/// Returns the status with the result of a survey. Each member has `replies`.
+/// A member that has replied also has its own `report`.
 [[nodiscard]] inline nlohmann::ordered_json survey_as_json(const cluster_survey& all,
                                                            bool draining) {
   auto status = status_as_json(all.own, draining);
   for (std::size_t i = 0; i < all.own.members.size(); ++i) {
-    const auto& m = all.own.members[i];
     auto& row = status["members"][i];
-    const auto found = all.reports.find(m.id);
-    if (found == all.reports.end()) {
-      row["replies"] = all.can_report(m) ? nlohmann::ordered_json(false) : nullptr;
+    const auto found = all.reports.find(all.own.members[i].id);
+    row["replies"] = found != all.reports.end();
+    if (found == all.reports.end())
       continue;
-    }
     const auto& report = found->second;
-    row["replies"] = true;
     row["report"] = {{"role", to_string(report.role)},
                      {"applied", report.applied.value},
                      {"problem", report.problem},
                      {"why_not_voter", report.why_not_voter}};
-    for (const auto& one : report.decisions)
-      if (one.text.starts_with(reported_decision::remark))
-        row["report"]["remarks"].push_back(one.text.substr(reported_decision::remark.size()));
-      else if (one.text.starts_with(reported_decision::share))
-        row["report"]["slots"]
-            = std::strtoul(one.text.c_str() + reported_decision::share.size(), nullptr, 10);
+    if (!report.remarks.empty())
+      row["report"]["remarks"] = report.remarks;
+    if (report.named_slots > 0)
+      row["report"]["slots"] = report.named_slots;
+    if (report.state.index.value > 0) {
+      row["report"]["compared_at"] = report.state.index.value;
+      row["report"]["state_digest"] = std::to_string(report.state.sum);
+    }
+    if (report.keeps_after.value > 0)
+      row["report"]["keeps_after"] = report.keeps_after.value;
   }
   return status;
 }

@@ -42,6 +42,8 @@ public:
   virtual void survey(taker<cluster_survey> then) = 0;
   virtual void journal(interval limit, taker<std::vector<understudy::journal_line>> then) = 0;
 
+  /// Founds a new cluster. Fails with `rejected` unless all seeds reply and know no cluster.
+  virtual void bootstrap(interval limit, taker<void> then) = 0;
   /// Makes the node a listener for good. Fails with `rejected` if the other voters need its vote.
   virtual void give_up_vote(taker<void> then) = 0;
   /// Drains the node, leaves the cluster and ends the program. Can be called more than once.

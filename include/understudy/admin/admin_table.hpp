@@ -21,13 +21,11 @@ namespace understudy::web {
 
 struct admin_call;
 
-/// The value of the header `Accept` that requests a backup or remains in version 2.
-inline constexpr const char* remains_type_2 = "application/vnd.understudy.remains.2";
 /// The header with the newest protocol version whose backups the caller can read.
 inline constexpr const char* protocol_header = "Understudy-Protocol";
-/// The header with the approximate size of such a response, in bytes.
+/// The header with the approximate size of a backup, in bytes.
 inline constexpr const char* estimated_length_header = "Estimated-Length";
-/// The header with the reason why a restore from such a response may fail.
+/// The header with the reason why a restore from a backup may fail.
 inline constexpr const char* warning_header = "Understudy-Warning";
 
 /// Begins the paths that show or change the data of a service.

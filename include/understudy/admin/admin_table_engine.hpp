@@ -82,6 +82,14 @@ inline void leave(const admin_call& call) {
   call["force"].flag ? proceed({}) : call.node.give_up_vote(proceed);
 }
 
+inline void bootstrap(const admin_call& call) {
+  call.node.bootstrap(call.limit, [call](const expected<void>& done) {
+    call.reply(done.map([&] {
+      return json_answer({{"done", call.row.name}, {"name", call.before.name}, {"index", 1}});
+    }));
+  });
+}
+
 inline void take_snapshot(const admin_call& call) {
   call.node.snapshot(call.limit, call.reply_with([](const admin_call& c, log_index last) {
     return json_answer({{"done", c.row.name}, {"name", c.before.name}, {"index", last.value}});
@@ -90,11 +98,10 @@ inline void take_snapshot(const admin_call& call) {
 
 /// Sends the result of `make`, which may wait for the disk.
 inline void send_made(const admin_call& call, std::function<expected<understudy::remains>()> make) {
-  auto open = [make = std::move(make), accept = call.asked.header("Accept").value_or(""),
-               knows = protocol_of_caller(call.asked),
+  auto open = [make = std::move(make), knows = protocol_of_caller(call.asked),
                is_doubtful = call.before.measures.core.snapshot_failures > 0] {
     auto answer = make().and_then(
-        [&](understudy::remains&& data) { return remains_answer(std::move(data), accept, knows); });
+        [&](understudy::remains&& data) { return remains_answer(std::move(data), knows); });
     if (answer && is_doubtful)
       answer->headers.emplace_back(
           warning_header, "the node cannot write a snapshot, which a restore needs too. Run the "
@@ -252,6 +259,12 @@ inline const admin_request rows[]{
      .serve = get_journal, .gives = "Journal",
      .command = {.help = "show why the voters changed, oldest decision first",
                  .view = reply_view::journal}},
+
+    {.method = "POST", .name = "bootstrap",
+     .help = "starts a new, empty cluster; fails unless all seeds reply and know no cluster",
+     .serve = bootstrap,
+     .command = {.help = "start a new, empty cluster, once all its first nodes run",
+                 .sentence = "the new cluster is bootstrapped"}},
 
     {.method = "POST", .name = "leave",
      .parameters = {{parameter_kind::flag, "force", "--force",

@@ -28,10 +28,11 @@ namespace understudy::web {
        "remarks:[string] service_version:integer slots:integer sessions_max:integer"},
       {"Member", "id:string name:string address:string zone:string rank:integer role:string "
                  "present:boolean pinned:boolean stopping:boolean protocol_version:integer "
-                 "machine_version:integer match:integer in_contact:boolean replies?:boolean|null"
+                 "machine_version:integer match:integer in_contact:boolean replies?:boolean"
                  " durable:boolean report?:MemberReport"},
       {"MemberReport", "role:string applied:integer problem:string why_not_voter:string "
-                       "remarks?:[string] slots?:integer"},
+                       "remarks?:[string] slots?:integer keeps_after?:integer "
+                       "compared_at?:integer state_digest?:string"},
       {"Trouble", "error:string detail:string", true},
       {"Divergence", "id:string name:string first:integer last:integer"},
       {"LogIndexes", "last:integer commit:integer applied:integer"},

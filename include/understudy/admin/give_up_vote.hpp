@@ -35,7 +35,7 @@ namespace detail {
     if (m.id == all.own.id || std::ranges::count(all.own.voters, m.id) == 0)
       continue;
     ++others;
-    if (all.reports.contains(m.id) || !all.can_report(m))
+    if (all.reports.contains(m.id))
       ++replies;
     else
       silent += (silent.empty() ? "" : ", ") + m.name;

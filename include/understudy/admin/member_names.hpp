@@ -7,6 +7,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
@@ -38,7 +39,7 @@ namespace understudy::web {
       ids += (ids.empty() ? "" : ", ") + id;
     }
   }
-  const auto quoted = "'" + text.substr(0, 80) + "'";
+  const auto quoted = "'" + understudy::detail::cut_text(text, 80) + "'";
   if (found.empty())
     return tl::unexpected{error_answer("member_unknown", "no member has the name or id " + quoted
                                                              + understudy::hint_at(text, names))};

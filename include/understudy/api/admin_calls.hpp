@@ -26,7 +26,7 @@ public:
   /// Stops the node so that the others continue, whether or not it returns. A node without a
   /// directory leaves. A durable node stays a member. It gives up its seat if a listener takes it,
   /// or if `min_voters` running voters remain. Then it stops as in `shut_down`, and the result is
-  /// `kept_seat`. Until the cluster uses protocol version 8, it always keeps its seat.
+  /// `kept_seat`.
   auto step_aside(any_interval limit = {}) const {
     return end(detail::way_to_end::step_aside, limit);
   }
@@ -62,14 +62,13 @@ public:
   }
 
   /// Names the zone that the leader should be in; an empty name allows any zone. A leader in
-  /// another zone hands over to a voter there. Fails with `version_not_in_use` before the cluster
-  /// uses protocol version 6.
+  /// another zone hands over to a voter there.
   auto prefer_leader_zone(std::string zone) const {
     return send_to_leader(understudy::prefer_leader_zone{std::move(zone)});
   }
 
   /// Changes the named settings, as in `amend_settings({{"max_voters", 7}})`. Concurrent changes of
-  /// other settings stay in effect, unless the leader lacks protocol version 6.
+  /// other settings stay in effect.
   auto amend_settings(std::vector<setting_value> values) const {
     return send_to_leader(amend_rules{std::move(values)});
   }

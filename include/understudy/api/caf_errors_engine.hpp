@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/api/caf_errors.hpp>
+#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/errors.hpp>
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 namespace understudy {
 
 UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why) {
-  auto context = caf::make_message(why.detail, why.leader.value);
+  auto context = caf::make_message(detail::coded_text(why), why.leader.value);
 #if UNDERSTUDY_CAF_1
   return caf::error{why.code, std::move(context)};
 #else
@@ -31,6 +32,7 @@ UNDERSTUDY_SEAM failure as_failure(const caf::error& why) {
   if (why.context().size() == 2) {
     result.detail = why.context().get_as<std::string>(0);
     result.leader = {why.context().get_as<std::uint64_t>(1)};
+    detail::take_code(result);
   }
   return result;
 }

@@ -13,7 +13,7 @@
 /// | CAF can serialize it | unchanged |
 /// | understudy can encode it | travels in the encoding of replies (wire/versioned.hpp) |
 /// | a struct without `serialize` | the same, unless a list names that struct itself |
-/// | any other type in `UNDERSTUDY_MESSAGES` | serializing fails with an error |
+/// | any other type in `UNDERSTUDY_MESSAGES_OF` | serializing fails with an error |
 
 #include <understudy/wire/versioned.hpp>
 
@@ -36,8 +36,8 @@
 
 #ifndef CAF_VERSION_MAJOR // CAF 0.17
 
-/// Contains the declarations that UNDERSTUDY_MESSAGES makes. The namespace is separate, so that its
-/// names cannot hide those of listed types.
+/// Contains the declarations that UNDERSTUDY_MESSAGES_OF makes. The namespace is separate, so that
+/// its names cannot hide those of listed types.
 namespace understudy_messages {
 
 template <class T> struct type_tag {};
@@ -178,7 +178,7 @@ private:
   [[nodiscard]] static expected<void> decode(std::span<const std::byte> data, void* value) {
     auto& to = *static_cast<T*>(value);
     if constexpr (is_value<T>) {
-      auto read = wire::decode_layered<T>(data, "message");
+      auto read = wire::decode_layered<T>(data, "message", true);
       if (!read)
         return tl::unexpected<failure>{std::move(read.error())};
       to = std::move(*read);

@@ -4,8 +4,8 @@
 /// \file
 /// Declares each `library_message` to CAF, for any template arguments.
 ///
-/// On CAF 1.x, a program lists the requests of a structure in `UNDERSTUDY_MESSAGES`. That list must
-/// stay complete when a later release adds requests.
+/// On CAF 1.x, a program may list single requests of a structure in `UNDERSTUDY_MESSAGES_OF`. That
+/// list must stay complete when a later release adds requests.
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/library_message.hpp>

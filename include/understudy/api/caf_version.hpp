@@ -30,26 +30,9 @@
 
 // -- declaring message types ----------------------------------------------------------------------
 
-/// Declares types that actors send each other: a state machine's commands, queries and replies.
-///
-/// \code
-/// UNDERSTUDY_MESSAGES(inventory, inventory::restock, inventory::in_stock)
-/// \endcode
-///
-/// Put it in a header, in the global namespace, after the types and before an actor uses them.
-/// `name` must be a unique identifier. Leave out types that CAF knows (int, std::string). One list
-/// takes at most 64 types. Give a second state machine its own list.
-///
-/// On CAF 0.17 only types that understudy cannot encode (see `wire::codable`) have to be listed,
-/// and a type may be listed twice. A listed type keeps its `inspect`: see caf_fallback.hpp.
-///
-/// On CAF 1.x every type has to be listed exactly once. A type that contains a comma needs
-/// parentheses: `(std::map<int, article>)`. The macro declares a block of type ids at a position
-/// computed from `name`. If the blocks of two names overlap, CAF reports it at startup: change one
-/// of the names. Leave out a type that already has an id from `CAF_ADD_TYPE_ID`.
+// Declares up to 64 of the library's own message types. On CAF 1.x their ids begin at `first_id`.
+// Applications use UNDERSTUDY_MESSAGES_OF, from machine_type_ids.hpp.
 #if UNDERSTUDY_CAF_1
-#define UNDERSTUDY_MESSAGES(name, ...)                                                             \
-  UNDERSTUDY_MESSAGES_FROM(name, ::understudy::detail::first_message_id(#name), __VA_ARGS__)
 #define UNDERSTUDY_MESSAGES_FROM(name, first_id, ...)                                              \
   CAF_BEGIN_TYPE_ID_BLOCK(name, first_id)                                                          \
   UNDERSTUDY_FOR_EACH(UNDERSTUDY_ADD_MESSAGE, name, __VA_ARGS__)                                   \
@@ -59,27 +42,19 @@
       = (caf::init_global_meta_objects<caf::id_block::name>(), true);                              \
   }
 #define UNDERSTUDY_ADD_MESSAGE(name, type)                                                         \
-  CAF_ADD_TYPE_ID(name, (UNDERSTUDY_BARE(type)))                                                   \
+  CAF_ADD_TYPE_ID(name, (type))                                                                    \
   namespace caf {                                                                                  \
-  template <> struct allowed_unsafe_message_type<UNDERSTUDY_BARE(type)> : std::true_type {};       \
+  template <> struct allowed_unsafe_message_type<type> : std::true_type {};                        \
   }
 #else
-#define UNDERSTUDY_MESSAGES(name, ...) UNDERSTUDY_MESSAGES_FROM(name, 0, __VA_ARGS__)
 #define UNDERSTUDY_MESSAGES_FROM(name, first_id, ...)                                              \
   namespace understudy_messages {                                                                  \
   template <class T>                                                                               \
     requires is_one_of<T UNDERSTUDY_FOR_EACH(UNDERSTUDY_ADD_MESSAGE, name, __VA_ARGS__)>           \
   std::true_type listed(type_tag<T>);                                                              \
   }
-#define UNDERSTUDY_ADD_MESSAGE(name, type) , UNDERSTUDY_BARE(type)
+#define UNDERSTUDY_ADD_MESSAGE(name, type) , type
 #endif
-
-// Expands to `type` without its optional parentheses.
-#define UNDERSTUDY_BARE(type) UNDERSTUDY_BARE1(UNDERSTUDY_OPEN type)
-#define UNDERSTUDY_BARE1(...) UNDERSTUDY_BARE2(__VA_ARGS__)
-#define UNDERSTUDY_BARE2(...) UNDERSTUDY_NO_##__VA_ARGS__
-#define UNDERSTUDY_OPEN(...) UNDERSTUDY_OPEN __VA_ARGS__
-#define UNDERSTUDY_NO_UNDERSTUDY_OPEN
 
 // Expands to macro(fixed, x) for each x. A macro cannot expand itself. So a pair of parentheses
 // defers the rest of the list, and the result is scanned 3^4 times.

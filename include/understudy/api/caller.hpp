@@ -119,7 +119,7 @@ public:
   /// Sends `who` the request `(what, reply)`, and then all later changes as `subscribe_to_changes`
   /// does. If the node has lost changes that `who` needs, `who` gets a new reply instead.
   ///
-  /// The reply must have the whole state, so the log warns of a page that further pages follow.
+  /// The reply must have the whole state, so a first page ends the subscription with `too_large`.
   template <query_of<M> Q, std::convertible_to<receiver_of<change_batch<M>>> Handle>
     requires std::convertible_to<Handle, caf::actor>
              || std::constructible_from<caf::typed_actor<handles<void, Q, typename Q::reply>>,
@@ -188,11 +188,15 @@ private:
   template <class Q, class Pass>
   [[nodiscard]] static detail::change_order<M> order_with_state(const Q& what, Pass pass) {
     const auto decode = [pass](detail::subscription_actor& by, const bytes& encoded) {
-      return decode_reply_as<typename Q::reply>(encoded).map([&](typename Q::reply&& state) {
-        if (detail::has_next_page(state))
-          by.warn_of_first_page();
-        pass(by, std::move(state));
-      });
+      return decode_reply_as<typename Q::reply>(encoded).and_then(
+          [&](typename Q::reply&& state) -> expected<void> {
+            if (detail::has_next_page(state))
+              return fail(errc::too_large,
+                          "the reply is only the first page of the state: follow a query that "
+                          "returns all items, such as list_all of a map or of counters");
+            pass(by, std::move(state));
+            return {};
+          });
     };
     return {.query = detail::query_request<M>(what, {}), .pass_state = decode};
   }

@@ -15,7 +15,7 @@ namespace understudy {
 namespace detail {
 
 /// Registers CAF's message types, which CAF 1.x requires before any of its objects is constructed.
-/// The types of understudy and of `UNDERSTUDY_MESSAGES` are registered before `main`.
+/// The types of understudy and of `UNDERSTUDY_MESSAGES_OF` are registered before `main`.
 struct caf_prepared {
   caf_prepared() {
     fill_standard_streams(); // before CAF opens its pipes

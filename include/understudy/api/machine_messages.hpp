@@ -65,7 +65,14 @@ checked_command(request_encoder encode, expected<void> (*check)(const bytes&));
 /// Returns a command as a request, if it passes the state machine's `check`.
 template <class M, class C>
 [[nodiscard]] expected<request_body> command_request(const C& what, bytes_pool* pool = nullptr) {
-  return checked_command([&] { return encode_command<M>(what, pool); }, check_as<M, C>);
+  const auto encode = [&] {
+    if constexpr (is_member_command<C, M>)
+      wire::detail::check_whole(what.request);
+    else
+      wire::detail::check_whole(what);
+    return encode_command<M>(what, pool);
+  };
+  return checked_command(encode, check_as<M, C>);
 }
 
 template <class M, class Commands>

@@ -10,8 +10,8 @@
 ///
 /// `name` is a unique identifier. Each further argument is a state machine, a structure, a kind of
 /// named actors, or a single type. A combined machine stands for its members too. Types that
-/// already have an id keep it. So lines that share a type must have the same order in all files,
-/// and follow `UNDERSTUDY_MESSAGES`.
+/// already have an id keep it. So lines that share a type must have the same order in all files.
+/// Put the line in the global namespace.
 ///
 /// The line precedes the uses of a state machine or a kind. So it also explains a mistake in one,
 /// before the compiler lists the consequences.

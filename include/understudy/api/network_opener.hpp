@@ -6,6 +6,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_place.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/starts.hpp>
 #include <understudy/core/timing.hpp>
 #include <understudy/observe/events.hpp>
@@ -39,7 +40,8 @@ struct network_wish {
   std::vector<member_place> voters = {};                ///< the other voters, if the node resumes
   std::string former_address = {}; ///< the node's address in its own log, if it resumes
   understudy::timing timing = timing::standard;
-  bool logs_name = true; ///< each line for `log` begins with the node's name
+  bool logs_name = true;               ///< each line for `log` begins with the node's name
+  std::vector<std::string> kinds = {}; ///< a node with kinds accepts only nodes that share one
 };
 
 /// The open network of one node or client.
@@ -49,7 +51,7 @@ struct opened_network {
   /// The actor with the connections, or null if the network needs none. It receives
   /// `connect_receivers`, and runs as long as the node.
   any_actor exchange = nullptr;
-  std::uint32_t protocol_version = 1;     ///< the newest supported version
+  std::uint32_t protocol_version = protocol_newest; ///< the newest supported version
   actor_runner* loop = nullptr;           ///< the event loop that serves its sockets, if any
   interval poll_limit{0};                 ///< see core/tools/polling_rule.hpp
   std::size_t body_bytes_max = SIZE_MAX;  ///< maximum size of a message

@@ -112,6 +112,9 @@ struct node_options {
   /// members have this option and the same types, the cluster records those. See
   /// docs/developing/evolving.md.
   bool accept_types = false;
+  /// The node runs although it replays its log or a backup with other replies than their callers
+  /// got. Use it for one start. See docs/operating/rescue.md.
+  bool accept_replay = false;
 };
 
 /// Selects a profile, and writes its times now. Each time that you write afterwards stays, even if

@@ -64,13 +64,6 @@ public:
     on ? on(task) : task();
   }
 
-  /// Warns that `follow` passes only the first page of a state.
-  void warn_of_first_page() const {
-    log_({subscriber() + " gets only the first page of the state from follow",
-          "its copy misses the other items, so follow a query that returns them all, such as "
-          "list_all of a map or of counters"});
-  }
-
 protected:
   virtual void begin() { proceed(); }
   /// Fetches the next batch.

@@ -8,6 +8,7 @@
 #include <understudy/coordination/lease_calls.hpp>
 #include <understudy/coordination/lease_handler.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/queue.hpp>
 
@@ -39,8 +40,9 @@ public:
     else if (what == kind::retry)
       submit(typename Queue::retry{key_, token_, delay}, call, own);
     else if (what == kind::fail)
-      submit(typename Queue::fail{key_, token_, reason.substr(0, Queue::reason_bytes_max)}, call,
-             own);
+      submit(typename Queue::fail{key_, token_,
+                                  understudy::detail::cut_text(reason, Queue::reason_bytes_max)},
+             call, own);
     else if (what == kind::put_back)
       submit(typename Queue::put_back{key_, token_, delay}, call, own);
     else

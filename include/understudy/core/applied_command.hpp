@@ -17,10 +17,13 @@ enum class change_cause : std::uint8_t {
   command = 0,     ///< `apply`
   deadline = 1,    ///< `expire`
   session_end = 2, ///< `end_session`
+  /// The node has loaded a snapshot, and so skips all changes up to `index`. Only `on_applied`
+  /// gets this.
+  gap = 3,
 };
 
 [[nodiscard]] constexpr const char* enumerators(change_cause) {
-  return "command deadline session_end";
+  return "command deadline session_end gap";
 }
 
 /// An encoded change of the state machine. `decode_change` restores its types. The commands that
@@ -39,9 +42,9 @@ struct applied_command {
   }
 };
 
-/// Receives every change in log order, on every node. Duplicates, refused commands and snapshots
-/// are not changes. After a restart it receives the changes after the node's snapshot again. Must
-/// not throw.
+/// Receives every change in log order, on every node, and a `change_cause::gap` for each snapshot
+/// that the node loads. Duplicates and refused commands are not changes. After a restart it
+/// receives the changes after the node's snapshot again. Must not throw.
 using applied_hook = std::function<void(const applied_command&)>;
 
 /// Default size of the changes that a node keeps for watchers.

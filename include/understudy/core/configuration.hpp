@@ -10,6 +10,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/settings.hpp>
+#include <understudy/core/structure_numbers.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/tools/enum_text.hpp>
 
@@ -43,17 +44,17 @@ struct member {
   std::uint64_t start = 0;  ///< random per incarnation: tells a retry from a duplicate id (B7)
   log_index entered = {};   ///< the entry that admitted it; also the id of its own session
   standing status = standing::present;
-  bool pinned = false;                ///< kept as a listener, without a rank
-  bool durable = false;               ///< restarts under this id with its log
-  std::uint32_t protocol_version = 1; ///< newest that its build supports
-  std::uint32_t machine_version = 1;  ///< newest that its build supports (core/machine_version.hpp)
+  bool pinned = false;                              ///< kept as a listener, without a rank
+  bool durable = false;                             ///< restarts under this id with its log
+  std::uint32_t protocol_version = protocol_newest; ///< newest that its build supports
+  std::uint32_t machine_version = 1; ///< newest that its build supports (core/machine_version.hpp)
   /// The members of one zone may fail together; empty: none is named. `serialize` omits the zone,
   /// because older releases lack it. A configuration or a message encodes it at its end.
   std::string zone = {};
   /// The pin belongs to a leave or to an operator's eviction. Needs `lasting_pins_since`.
   bool pin_is_temporary = false;
   /// The member has announced a stop, and has not returned. It has no rank, but keeps its place in
-  /// the join order. Needs `stop_marks_since`.
+  /// the join order.
   bool stopping = false;
 
   friend bool operator==(const member&, const member&) = default;
@@ -124,7 +125,7 @@ struct configuration {
 
   /// The protocol version whose entries and snapshots may be used (core/protocol_version.hpp).
   /// Every member supports it, and it never decreases.
-  std::uint32_t protocol_version = 1;
+  std::uint32_t protocol_version = protocol_newest;
 
   std::string leader_zone = {};                 ///< the leader should be in it; empty: in any
   std::vector<zone_failure> zone_failures = {}; ///< the zone that failed last is at the end
@@ -133,7 +134,13 @@ struct configuration {
   detail::recorded_layout layout = {};
   std::vector<detail::layout_vote> layout_votes = {}; ///< for the next layout
 
+  detail::structure_numbers numbers = {}; ///< needs `structures_follow_since`
+
   [[nodiscard]] bool joint() const { return !outgoing.empty(); }
+
+  /// Returns true if the cluster has the data of an earlier release, and cannot serve before its
+  /// leader has raised the protocol version.
+  [[nodiscard]] bool awaits_raise() const { return protocol_version < protocol_oldest; }
 
   /// Returns true if any field names a zone. That needs protocol version `zones_since`.
   [[nodiscard]] bool mentions_zones() const {
@@ -155,6 +162,8 @@ struct configuration {
     if (protocol_version >= detail::command_counts_since)
       for (auto& one : layout_votes)
         archive(one.commands);
+    if (protocol_version >= detail::structures_follow_since)
+      archive(numbers);
   }
   template <class Archive> void load(Archive& archive) {
     archive(cluster);
@@ -172,6 +181,8 @@ struct configuration {
     if (protocol_version >= detail::command_counts_since)
       for (auto& one : layout_votes)
         archive(one.commands);
+    if (protocol_version >= detail::structures_follow_since)
+      archive(numbers);
   }
 
   /// Clears all fields that name a zone.

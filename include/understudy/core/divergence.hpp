@@ -11,9 +11,6 @@
 
 namespace understudy {
 
-/// The first protocol version in which members compare digests.
-inline constexpr std::uint32_t digests_since = 6;
-
 /// The sum of the digests of a replica's entries up to `index`. Before `stored_digests_since`,
 /// each replica begins at its own snapshot, so only the difference of two sums can be compared.
 struct digest_sum {
@@ -25,8 +22,8 @@ struct digest_sum {
   template <class Archive> void serialize(Archive& archive) { archive(index, sum); }
 };
 
-/// Another member has applied other commands, or has got other replies, than this node. If `peer`
-/// is this node, it has replayed the entries with other replies than in its previous run.
+/// Another member has applied other commands, or has got other replies or another state, than this
+/// node.
 struct divergence {
   member_id peer = {};
   log_index first = {}; ///< at least one entry from `first` to `last` differs
@@ -37,15 +34,16 @@ struct divergence {
 
 namespace detail {
 
-/// Begins the text of `changed_replay`. nodectl looks for it in remarks, so it never changes.
-inline constexpr auto changed_replay_start = "this build has replayed the entries ";
+/// The sums of this node and of a peer at one index.
+struct sum_pair {
+  log_index index = {};
+  std::uint64_t own = 0;
+  std::uint64_t theirs = 0;
+};
 
-/// Describes a node's divergence from its previous run.
-[[nodiscard]] inline std::string changed_replay(const divergence& found) {
-  return changed_replay_start + std::to_string(found.first.value) + " to "
-         + std::to_string(found.last.value)
-         + " with other replies than their callers got. Start the previous build before the next "
-           "snapshot, and change a rule of apply only with a new version";
+[[nodiscard]] inline std::string entries_of(const divergence& found) {
+  return "the entries " + std::to_string(found.first.value) + " to "
+         + std::to_string(found.last.value);
 }
 
 } // namespace detail

@@ -65,6 +65,14 @@ struct close_session {
 /// Settles the outcome of a request, so that it cannot be applied later. The result is the stored
 /// reply, if there is one. Otherwise the number is used up, and the result is `not_applied`.
 struct settle {
+  /// With this session, the entry is a purge (raft/purging.hpp), which needs `purges_since`. It
+  /// deletes the stored replies and the changes for watchers up to the index `number`.
+  static constexpr session_id all_sessions{UINT64_MAX};
+  /// From `proofs_since` on, each replica takes a digest of its state at this entry.
+  static constexpr session_id compare_states{UINT64_MAX - 1};
+  /// From `proofs_since` on, the sums of replica/applied_digests.hpp restart after this entry.
+  static constexpr session_id restart_sums{UINT64_MAX - 2};
+
   session_id session = {};
   request_number number = {};
   friend bool operator==(settle, settle) = default;

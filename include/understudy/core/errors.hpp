@@ -47,7 +47,7 @@ enum class errc : std::uint8_t {
   sequence_reused = 18,     ///< a request number or an idempotency key belongs to another request
   already_answered = 19,    ///< a request number below `answered_below`: its reply is gone
   not_applied = 20,         ///< the number was settled as never to be applied
-  reply_too_large = 21,     ///< applied, but the reply is larger than the session may store
+  reply_too_large = 21,     ///< applied, but the reply was too large to store, or is purged
   stale = 22,               ///< a local read is older than the caller allowed
   settings_differ = 23,     ///< the cluster runs with other settings than this node was given
   busy = 24,                ///< a change of the same kind is under way
@@ -156,15 +156,19 @@ inline std::ostream& operator<<(std::ostream& out, errc code) {
 /// An error code with the details that a caller needs to act on it.
 struct failure {
   errc code = errc::none;
-  std::string detail = {}; ///< human-readable cause; programs must not parse it
-  member_id leader = {};   ///< the presumed leader; none if no leader is known
+  std::string detail = {};           ///< human-readable cause; programs must not parse it
+  member_id leader = {};             ///< the presumed leader; none if no leader is known
+  std::string application_code = {}; ///< the code that the application has passed to `refuse`
 
   friend bool operator==(const failure&, const failure&) = default;
   friend std::ostream& operator<<(std::ostream& out, const failure& f) {
     out << f.code;
+    if (!f.application_code.empty())
+      out << " (" << f.application_code << ')';
     return f.detail.empty() ? out : out << ": " << f.detail;
   }
 
+  /// Leaves out `application_code`, which travels in the text: see core/coded_reason.hpp.
   template <class Archive> void serialize(Archive& archive) { archive(code, detail, leader); }
 };
 

@@ -39,6 +39,7 @@ struct encoded_letter {
   std::string key = {}; ///< empty: the message has no idempotency key
   const kind_outline* types = nullptr;
   http_caller http = {};
+  std::string caller = {}; ///< see `named::caller`
 };
 
 struct name_query {
@@ -72,7 +73,8 @@ template <class M, bool HasKinds> inline constexpr letter_port_opener letter_por
 
 using outlines_by_kind = std::map<std::string, const kind_outline*>;
 /// Returns the check of kinds against their records in a member with `mailboxes`.
-using kind_checker = state_check (*)(const outlines_by_kind&, std::uint16_t member);
+using kind_checker
+    = state_check (*)(const outlines_by_kind&, std::uint16_t member, bool names_service);
 
 /// named/named_client.hpp specializes it.
 template <class M, bool HasKinds> inline constexpr kind_checker kind_checker_for = nullptr;

@@ -11,6 +11,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_silent.hpp>
+#include <understudy/core/structure_numbers.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
 
@@ -83,16 +84,14 @@ struct machine_kind {
   bool reads_time = false;       ///< a query takes `read_at`
   bool follows_sessions = false; ///< has `end_session`
   interval time_step{0}; ///< maximum time between entries while the state machine needs time
-  /// Returns the version that introduced an encoded command.
-  std::uint32_t (*since_in)(const bytes& command) = nullptr;
+  /// Returns the version that an encoded command needs in a cluster that uses `protocol`.
+  std::uint32_t (*since_in)(const bytes& command, std::uint32_t protocol) = nullptr;
   /// Fails if an encoded command cannot be read, or if the state machine's `check` refuses it.
   expected<void> (*check)(const bytes& command) = nullptr;
   /// Returns the human-readable name of an encoded command's type.
   std::string (*name_of)(const bytes& command) = nullptr;
   std::uint32_t sessions_since = 1; ///< the version that added `end_session`
-  /// Returns a line for each ready-made structure that is behind its newest version, while the
-  /// cluster uses `version`.
-  std::vector<std::string> (*outdated_in)(std::uint32_t version) = nullptr;
+  detail::structure_list structures = {};
   detail::command_table commands = {};
   std::uint32_t common_from = 0; ///< the first version that counts for the whole service; 0: none
   /// The numbers of the members that have the same type as another member.
@@ -110,6 +109,7 @@ struct carried_commands {
 
   std::vector<item> applied = {};
   bytes verdicts = {}; ///< the reply of the carrier, without the reasons of refusals
+  bool is_idle = true; ///< it has tried no command, so a sole structure gives the same reply
 };
 
 /// A state machine. Its functions pass on the exceptions of the application's code.
@@ -136,6 +136,8 @@ public:
   /// Sets aside the stored work that would send a command again, if the command throws. It does not
   /// apply the command.
   virtual void defuse(const bytes& /*command*/, const applied_at&) {}
+  /// Tells the ready-made structures that a recovered cluster begins with this state.
+  virtual void note_restore(const applied_at&) {}
   [[nodiscard]] virtual expected<bytes> answer(const bytes& query, const read_at& at) const = 0;
   /// Works like `answer`, but may fail with `busy` in place of a reply that `lacks_news`.
   [[nodiscard]] virtual expected<bytes> answer_news(const bytes& query, const read_at& at) const {
@@ -160,6 +162,19 @@ public:
   virtual void list_types(wire::detail::layout_writer&, std::uint32_t /*version*/) const {}
 
   virtual void use_version(std::uint32_t version) = 0;
+  /// Gives the ready-made structures the versions of a protocol. Without a call, they have those
+  /// that the program names.
+  virtual void use_protocol(std::uint32_t protocol) = 0;
+
+  /// Returns a copy of this initial state, in the versions of a cluster.
+  [[nodiscard]] std::unique_ptr<machine_port> copy_in(std::uint32_t version,
+                                                      std::uint32_t protocol) const {
+    auto fresh = copy();
+    if (version > 1)
+      fresh->use_version(version);
+    fresh->use_protocol(protocol);
+    return fresh;
+  }
 
   virtual void save(wire::output_archive& to) const = 0;
   virtual void load(wire::input_archive& from) = 0;

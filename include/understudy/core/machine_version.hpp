@@ -20,6 +20,8 @@
 /// function. A node also calls it before it reads a later snapshot. A new cluster starts with the
 /// version of its founder. docs/developing/evolving.md describes a whole release.
 
+#include <understudy/core/protocol_version.hpp>
+
 #include <algorithm>
 #include <cstdint>
 #include <type_traits>
@@ -93,6 +95,9 @@ inline constexpr std::uint32_t since_of = [] {
 
 /// The type of `machine_version` and `since` in the ready-made structures. It keeps their versions
 /// apart from those of an application's type that derives from a structure.
+///
+/// The `machine_version` of a structure is the last one that a program can name, and never changes.
+/// A structure with later versions has a function `version_in(protocol)`.
 enum structure_version : std::uint32_t {};
 
 namespace detail {
@@ -118,6 +123,34 @@ concept hides_structure_version
 template <class M>
 concept holds_foreign_fields
     = is_structure<M> && sizeof(*detail::declared_by_structure(&M::use_version)) == sizeof(M);
+
+/// `M` is a ready-made structure, or derives from one and passes it no version of its own.
+template <class M>
+concept follows_protocol
+    = is_structure<M>
+      && std::is_same_v<decltype(detail::declared_by_structure(&M::use_version)),
+                        typename M::structure_type*>;
+
+/// `M` adds neither data nor commands to its ready-made structure.
+template <class M>
+concept plain_structure
+    = follows_protocol<M> && holds_foreign_fields<M>
+      && std::is_same_v<typename M::commands, typename M::structure_type::commands>;
+
+/// The versions that a program can name for the structure `M` give some entry different effects.
+template <class M>
+concept has_different_versions = version_of<M> > 1 && !requires { requires M::has_equal_versions; };
+
+/// Returns the version that `protocol` gives to the structure `M`, or 0 if it gives none.
+template <class M>
+[[nodiscard]] constexpr std::uint32_t version_by_protocol(std::uint32_t protocol) {
+  if (!follows_protocol<M> || protocol < structures_follow_since)
+    return 0;
+  if constexpr (requires { M::structure_type::version_in(protocol); })
+    return M::structure_type::version_in(protocol);
+  else
+    return version_of<M>;
+}
 
 /// Stands for the fields of all versions that a build's types have.
 inline constexpr std::uint32_t any_fields = UINT32_MAX;

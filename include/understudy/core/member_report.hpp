@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/divergence.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/time.hpp>
@@ -8,13 +9,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace understudy {
-
-/// The first protocol version with surveys.
-inline constexpr std::uint32_t surveys_since = 5;
 
 /// The URLs at which browsers reach the page of a node, such as `https://shop-b:8443/ui`.
 struct page_urls {
@@ -26,11 +23,6 @@ struct page_urls {
 
 /// A decision about seats, as a sentence.
 struct reported_decision {
-  /// Begins a remark of the member's status. It travels as a decision, which all releases can read.
-  static constexpr std::string_view remark = "remark: ";
-  /// Precedes `node_status::named_slots`, which also travels as a decision.
-  static constexpr std::string_view share = "slots of named actors: ";
-
   interval age{0};
   std::string text = {};
 };
@@ -55,6 +47,10 @@ struct member_report {
   double commit_seconds = 0;                      ///< total latency of `commits`
   std::vector<reported_decision> decisions = {};  ///< newest first
   std::optional<reported_forecast> forecast = {}; ///< from the leader, on request
+  std::vector<std::string> remarks = {};
+  std::uint64_t named_slots = 0; ///< as in `node_status`
+  log_index keeps_after = {};    ///< as in `core_counters`, from `purges_since` on
+  digest_sum state = {};         ///< at the newest comparison of the states
 };
 
 } // namespace understudy

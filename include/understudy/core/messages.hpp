@@ -18,6 +18,7 @@
 #include <understudy/core/log/backup_id.hpp>
 #include <understudy/core/log/ballot.hpp>
 #include <understudy/core/log/entry_run.hpp>
+#include <understudy/core/log/log_space.hpp>
 #include <understudy/core/member_place.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
@@ -119,6 +120,18 @@ struct append_reply {
       return interval{0};
     const auto units = std::min<std::uint64_t>(hint.term.value - term.next().value, INT32_MAX);
     return hinted_unit * static_cast<std::int64_t>(units);
+  }
+
+  /// Returns the hint of a sender whose log is in its reserve. No log has this position either.
+  [[nodiscard]] static log_position space_hint(log_space space) {
+    return {{1}, {UINT64_MAX - static_cast<std::uint64_t>(space)}};
+  }
+  /// Returns the value in a `space_hint`, or `ample` for any other hint.
+  [[nodiscard]] log_space hinted_space() const {
+    for (const auto space : {log_space::reserve, log_space::scarce})
+      if (hint == space_hint(space))
+        return space;
+    return log_space::ample;
   }
 
   static constexpr interval hinted_unit = std::chrono::milliseconds{1};
@@ -282,6 +295,7 @@ struct founding_report {
   ballot vote = {};                ///< durable, like all that follows
   term_number stored = {};         ///< term of the first configuration in the log
   placed_configuration first = {}; ///< that configuration, unless the receiver has it
+  bool bootstraps = false;         ///< an operator has requested the bootstrap; not durable
 
   void fields(auto visit) { visit(expect, seen, self, claims, vote, stored, first); }
 };
@@ -337,6 +351,7 @@ struct order_reply {
 struct digest_report {
   bool is_reply = false;
   std::vector<digest_sum> sums = {}; ///< by index
+  digest_sum state = {};             ///< in place of the sums: see `state_digested`
 
   void fields(auto visit) { visit(is_reply, sums); }
 };
@@ -542,19 +557,19 @@ inline constexpr table messages{
     row<members_request>{{"members_request", 35, 2, forwarder, forwarder, by_clients}},
     row<members_reply>{{"members_reply", 36, 2, forwarder, forwarder}},
     row<founding_report>{{"founding_report", 40, 4, monitor, monitor}},
-    row<survey_request>{{"survey_request", 41, surveys_since, monitor, monitor}},
-    row<survey_reply>{{"survey_reply", 42, surveys_since, monitor, monitor}},
-    row<digest_report>{{"digest_report", 43, digests_since, monitor, monitor}},
-    row<pull_more>{{"pull_more", 44, pull_streams_since, puller, core}},
-    row<turn_request>{{"turn_request", 45, snapshot_turns_since, core, core}},
-    row<turn_reply>{{"turn_reply", 46, snapshot_turns_since, core, core}},
-    row<restore_report>{{"restore_report", 47, restores_since, monitor, monitor}},
-    row<relayed>{{"relayed", 48, relays_since, monitor, monitor}},
-    row<relayed_requests>{{"relayed_requests", 49, relays_since, forwarder, forwarder}},
-    row<stop_report>{{"stop_report", 50, stop_reports_since, monitor, monitor}},
-    row<stop_decided>{{"stop_decided", 51, stop_reports_since, monitor, monitor}},
-    row<silence_report>{{"silence_report", 52, stop_reports_since, monitor, monitor}},
-    row<shutdown_report>{{"shutdown_report", 53, quick_seats_since, monitor, monitor}},
+    row<survey_request>{{"survey_request", 41, 5, monitor, monitor}},
+    row<survey_reply>{{"survey_reply", 42, 5, monitor, monitor}},
+    row<digest_report>{{"digest_report", 43, 6, monitor, monitor}},
+    row<pull_more>{{"pull_more", 44, 6, puller, core}},
+    row<turn_request>{{"turn_request", 45, 6, core, core}},
+    row<turn_reply>{{"turn_reply", 46, 6, core, core}},
+    row<restore_report>{{"restore_report", 47, 6, monitor, monitor}},
+    row<relayed>{{"relayed", 48, 6, monitor, monitor}},
+    row<relayed_requests>{{"relayed_requests", 49, 6, forwarder, forwarder}},
+    row<stop_report>{{"stop_report", 50, 8, monitor, monitor}},
+    row<stop_decided>{{"stop_decided", 51, 8, monitor, monitor}},
+    row<silence_report>{{"silence_report", 52, 8, monitor, monitor}},
+    row<shutdown_report>{{"shutdown_report", 53, 10, monitor, monitor}},
 };
 
 } // namespace detail::message_rows

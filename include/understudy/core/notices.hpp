@@ -42,6 +42,8 @@ struct store_written {
   generation ballots = {}; ///< if beyond `write`: the disk is full, but these ballots are durable
   log_index left_out = {}; ///< a snapshot up to here did not fit, so the log that it covers stays
   std::uint64_t free_bytes = 0; ///< the space that is left on the disk; 0 if that is unknown
+  log_space space = log_space::ample;
+  log_index files_after{UINT64_MAX}; ///< the files of the log have only later entries
 };
 
 /// A write failed. The node stops immediately, because a retry's result cannot be trusted (D4).
@@ -96,6 +98,7 @@ struct take_snapshot {
 struct applied_through {
   log_index index = {};
   std::optional<log_time> tick_at = {}; ///< the state machine needs a `no_op` with this time
+  log_index purged_at = {};             ///< the newest purge that this process has applied
 };
 
 /// The serialized state at `at`, as in a `snapshot`.
@@ -114,6 +117,7 @@ struct machine_failed {
   log_index index = {};
   std::string why = {};
   bool torn = false; ///< it threw halfway, so its state is wrong until it gets a `rebuild_state`
+  bool is_wrong = false; ///< it has given wrong replies, so its snapshot may be wrong too
 };
 
 /// The snapshot and entries that restore the state before the entry that threw.
@@ -241,6 +245,7 @@ struct core_view {
   interval slow_sync_time{0}; ///< of this node's disk, if it is reported as slow
   bool needs_pull = false;    ///< the process was paused, so only a pull shows the age of the data
   interval open_sync_time{0}; ///< of this node's disk while a write is open, and otherwise 0
+  log_time led_after = {};    ///< leading: the stamp of the last entry of the earlier terms
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -350,13 +355,31 @@ struct change_taken {
 struct compare_digests {
   member_id peer = {};
   digest_report theirs = {};
+  bool repeats = false; ///< requests a sample even if another peer has compared the last entry
 };
 
-/// The result of `compare_digests`. Without a `peer`, a replay differs from the previous run.
+/// The result of `compare_digests`.
 struct digests_compared {
   member_id peer = {};
   digest_report own = {}; ///< for `peer`, unless it is empty
   std::optional<divergence> difference = {};
+  std::vector<detail::sum_pair> proofs = {}; ///< by index; empty before `proofs_since`
+};
+
+/// The state machine has given other replies than the cluster, so the replica stops serving.
+struct distrust_state {
+  std::string why = {};
+};
+
+/// Asks the snapshot writer for the `state_digested` of a frozen state.
+struct digest_state {
+  log_index at = {};
+  std::function<void(wire::output_archive&)> write = {};
+};
+
+/// The digest of the state at an entry with `settle::compare_states`.
+struct state_digested {
+  digest_sum state = {};
 };
 
 // -- membership monitor -> request forwarder -> listener puller ----------------------------------
@@ -471,7 +494,8 @@ struct seed_places {
   std::vector<member_id> places = {};
 };
 
-/// The node at `contact`, a seed or one of its addresses, belongs to another service. The next
+/// The node at `contact`, a seed or one of its addresses, belongs to another service or has no
+/// common protocol version. With the second reason, `contact` can also be a member. The next
 /// message to it opens a new connection.
 struct seed_refused {
   member_id contact = {};
@@ -599,7 +623,8 @@ struct notice_types
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
                 peer_connected, enter_again, compare_digests, digests_compared, entries_stored,
                 read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later,
-                relay_chosen, keep_fresh, stop_announced, entries_awaited> {};
+                relay_chosen, keep_fresh, stop_announced, entries_awaited, distrust_state,
+                digest_state, state_digested> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

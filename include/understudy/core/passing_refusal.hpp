@@ -10,10 +10,13 @@
 /// A text of the application can look like such a refusal. It then travels with a further space at
 /// its beginning, which the caller removes.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/refusal.hpp>
 
 #include <algorithm>
+#include <cstddef>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -25,17 +28,15 @@ public:
   using refusal::refusal;
 };
 
-/// Returns true for the text of a `passing_refusal`, after any spaces.
-[[nodiscard]] inline bool reports_full_mailbox(std::string_view reason) {
-  reason.remove_prefix(std::min(reason.find_first_not_of(' '), reason.size()));
-  return reason.starts_with(space_refusal::of_all)
-         || (reason.starts_with(space_refusal::of_mailbox)
-             && reason.find(space_refusal::is_full) != std::string_view::npos);
+/// Returns the number of spaces before the text of a `passing_refusal`. None: it is another text.
+[[nodiscard]] inline std::optional<std::size_t> spaces_before_passing(std::string_view text) {
+  const auto spaces = std::min(text.find_first_not_of(' '), text.size());
+  return is_lack_of_space(cause_of(text.substr(spaces))) ? std::optional{spaces} : std::nullopt;
 }
 
 /// Takes an error by which the application refuses a command, so that it keeps its code.
 [[nodiscard]] inline failure as_lasting(failure why) {
-  if (why.code == errc::rejected && reports_full_mailbox(why.detail))
+  if (why.code == errc::rejected && spaces_before_passing(why.detail))
     why.detail.insert(0, 1, ' ');
   return why;
 }
@@ -49,14 +50,15 @@ public:
 
 /// Takes the error of a command at its caller, and changes its code if the refusal will pass.
 inline void mark_if_passing(failure& why) {
-  if (why.code != errc::rejected || !reports_full_mailbox(why.detail))
+  const auto spaces = why.code == errc::rejected ? spaces_before_passing(why.detail) : std::nullopt;
+  if (!spaces)
     return;
-  if (why.detail.starts_with(' ')) {
+  if (*spaces > 0) {
     why.detail.erase(0, 1);
     return;
   }
   why.code = errc::overloaded;
-  why.detail += "; in a session, a retry needs a new number";
+  why.detail += cause_text::needs_new_number;
 }
 
 } // namespace understudy::detail

@@ -21,8 +21,11 @@
 /// Refusing a command that an earlier build applies requires a new state machine version
 /// (core/machine_version.hpp). Earlier releases of this library store a refused number as used up.
 
+#include <understudy/core/coded_reason.hpp>
+
 #include <stdexcept>
 #include <string>
+#include <string_view>
 
 namespace understudy {
 
@@ -33,28 +36,11 @@ public:
 };
 
 /// Ends `apply` without a reply. The reason must be the same on every node.
-[[noreturn]] inline void refuse(const std::string& reason) {
-  throw refusal{reason};
+///
+/// The caller receives `code` as `failure::application_code`. It has up to 64 printable ASCII
+/// characters, and `_` replaces any other character, a space or a `]`.
+[[noreturn]] inline void refuse(const std::string& reason, std::string_view code = {}) {
+  throw refusal{detail::with_code(reason, code)};
 }
-
-// A stored refusal has only its text. So its writer and its readers share these parts, which never
-// change.
-
-namespace detail::version_refusal {
-inline constexpr auto of_command = "it needs a newer version of the state machine than ";
-inline constexpr auto of_request = "the request for ";
-inline constexpr auto receiver_uses = " of the state machine, but its receiver uses version ";
-inline constexpr auto of_message = "a message";
-inline constexpr auto needs = " needs version ";
-inline constexpr auto needs_raise = " of the kinds: update all hosts, and submit raise_version";
-inline constexpr auto of_raise = "a host knows only version ";
-inline constexpr auto kinds_use = " of the kinds, but version ";
-} // namespace detail::version_refusal
-
-namespace detail::space_refusal {
-inline constexpr auto of_all = "the mailboxes are full: ";
-inline constexpr auto of_mailbox = "the mailbox of ";
-inline constexpr auto is_full = " is full: mailbox_max is ";
-} // namespace detail::space_refusal
 
 } // namespace understudy

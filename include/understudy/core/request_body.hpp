@@ -27,8 +27,7 @@ enum class consistency : std::uint8_t {
 }
 
 namespace detail {
-/// As `at_least` of a linearizable query, it makes the leader run the query. Nodes before protocol
-/// version 9 ignore that field, and always do so.
+/// As `at_least` of a linearizable query, it makes the leader run the query.
 inline constexpr log_index only_at_leader{UINT64_MAX};
 /// The line in which a command of this process waits during a burst.
 enum class call_lane : std::uint8_t {
@@ -48,7 +47,7 @@ enum class call_lane : std::uint8_t {
 /// A read-only request to the state machine.
 ///
 /// With `session`, `age_max` is the time for which a replica may hold back a reply that
-/// `lacks_news` (replica/quiet_queries.hpp). Nodes before protocol version 9 reply at once.
+/// `lacks_news` (replica/quiet_queries.hpp).
 struct query {
   bytes body = {};
   enum consistency consistency = consistency::linearizable;

@@ -83,11 +83,11 @@ struct amend_rules {
 
 /// Records the versions that the build of a restarted member supports, or the layout of its types.
 struct declare_versions {
-  /// As `protocol_version`: the member declares only its `layout`. Needs `layouts_since`.
+  /// As `protocol_version`: the member declares only its `layout`.
   static constexpr std::uint32_t of_layout = UINT32_MAX;
 
   member_id who = {};
-  std::uint32_t protocol_version = 1;
+  std::uint32_t protocol_version = protocol_newest;
   std::uint32_t machine_version = 1;
   detail::recorded_layout layout = {};
 
@@ -108,6 +108,8 @@ struct use_machine_version {
 /// Enables the entries and snapshots of a newer protocol version. This cannot be undone.
 struct use_protocol_version {
   std::uint32_t version = protocol_newest;
+  std::vector<detail::structure_number> numbers
+      = {}; ///< Internal: the leader adds those of its build
 
   void fields(auto visit) { visit(version); }
 };

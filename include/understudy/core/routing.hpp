@@ -7,10 +7,6 @@
 /// The lists `peer_messages` and `notices` of the components are the whole routing table. Every
 /// driver reads it here at compile time, so the actor shell and the simulator deliver alike. A
 /// listed type without a matching `on` is a compile error.
-///
-/// Parts of applications copy the lists of the built-in components, and need a handler for each
-/// type. So a released list never grows. Later types are in `later_peer_messages` and
-/// `later_notices`.
 
 #include <understudy/core/outbox.hpp>
 
@@ -18,35 +14,17 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
-#include <type_traits>
 
 namespace understudy {
 
 /// One bit for each kind of notice, at its index in `sibling_message`.
 using notice_set = std::bitset<notice_types::size>;
 
-namespace detail {
+/// All notices that component `C` takes.
+template <class C> using notices_of = typename C::notices;
 
-template <class C> struct all_notices : std::type_identity<typename C::notices> {};
-template <class C>
-  requires requires { typename C::later_notices; }
-struct all_notices<C>
-    : std::type_identity<joined_list<typename C::notices, typename C::later_notices>> {};
-
-template <class C> struct all_peer_messages : std::type_identity<typename C::peer_messages> {};
-template <class C>
-  requires requires { typename C::later_peer_messages; }
-struct all_peer_messages<C>
-    : std::type_identity<joined_list<typename C::peer_messages, typename C::later_peer_messages>> {
-};
-
-} // namespace detail
-
-/// All notices that component `C` takes in this release.
-template <class C> using notices_of = typename detail::all_notices<C>::type;
-
-/// All messages from other nodes that component `C` takes in this release.
-template <class C> using peer_messages_of = typename detail::all_peer_messages<C>::type;
+/// All messages from other nodes that component `C` takes.
+template <class C> using peer_messages_of = typename C::peer_messages;
 
 /// True if component `C` takes the notice `N` from the node's other components or its driver.
 template <class C, class N> inline constexpr bool handles_notice = is_listed<N, notices_of<C>>;

@@ -62,8 +62,8 @@ struct settings {
   /// (raft/read_lease.hpp).
   std::uint32_t lease_ms = 0;
 
-  /// With 1, an absent voter keeps its seat for `evict_after_ms`, as it does before protocol
-  /// version 10. With 0, a listener takes the seat at once.
+  /// With 1, an absent voter keeps its seat for `evict_after_ms`. With 0, a listener takes the seat
+  /// at once.
   std::uint32_t keep_seats = 0;
 
   /// The table of settings. Calls `row` for each field, in their order. A setting without a range

@@ -21,9 +21,6 @@
 
 namespace understudy {
 
-/// The first protocol version in which nodes compare their starts.
-inline constexpr std::uint32_t starts_shown_since = 4;
-
 /// A term, the vote in it, and the newest entry of that term.
 ///
 /// This never decreases while a node keeps its directory. A log never loses an entry of its own

@@ -14,7 +14,7 @@
 ///
 /// From its start on, the client also long-polls its node for the member list. A node that
 /// stays silent may be cut off, so the client then polls the next node as well. Until the first
-/// reply it polls all nodes in turn, because older releases do not support this request.
+/// reply it polls all nodes in turn.
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
@@ -29,6 +29,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -137,6 +138,7 @@ public:
   /// Tries another node. Once all nodes have refused this client, its calls fail with the reason.
   void on(seed_refused& m, instant now, outbox&) {
     refused_.insert(m.contact);
+    refusal_ = m.why.detail;
     leave(m.contact, now);
     if (std::ranges::all_of(known_.in_order(), [&](member_id n) { return refused_.contains(n); })) {
       calls_.close_all(m.why);
@@ -202,12 +204,11 @@ private:
   /// Time for which session queries avoid the current node after it has lacked a committed entry.
   static constexpr interval lag_detour = std::chrono::seconds{10};
 
-  /// Returns true if a node with a longer history, or a newer release, may serve this watcher.
+  /// Returns true if a node with a longer history may serve this watcher.
   [[nodiscard]] static bool is_watch_miss(const call& c, const answer& a) {
     const auto* asked = std::get_if<query>(&c.body);
     return !a.result && asked && wire::is_watch(asked->body)
-           && (a.result.error().code == errc::history_lost
-               || a.result.error().code == errc::undecodable);
+           && a.result.error().code == errc::history_lost;
   }
 
   /// Counts a newer member list, and returns the pause before the next poll.
@@ -340,9 +341,11 @@ private:
       calls_.take_internal(close_session{calls_.window().session()}, now);
   }
 
-  static void hint_at_seeds(failure& why) {
+  void hint_at_seeds(failure& why) const {
     if (why.code == errc::timed_out || why.code == errc::no_leader)
-      why.detail += "; no node has replied to this client yet, so check its seeds";
+      why.detail += refusal_.empty()
+                        ? "; no node has replied to this client yet, so check its seeds"
+                        : "; a seed has refused this client: " + refusal_;
   }
 
   void deliver(outbox& out) {
@@ -365,7 +368,8 @@ private:
   instant news_since_ = {};
   int news_ = 0;                     ///< newer member lists since `news_since_`
   bool has_heard_ = false;           ///< any node has replied
-  std::set<member_id> refused_ = {}; ///< seeds of another service
+  std::set<member_id> refused_ = {}; ///< see `seed_refused`
+  std::string refusal_;              ///< the reason of the last `seed_refused`
   std::size_t failures_ = 0;         ///< consecutive nodes that have failed
   instant rests_until_ = {};
   log_index newest_index_ = {}; ///< in any reply

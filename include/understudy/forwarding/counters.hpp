@@ -25,7 +25,7 @@ struct call_counters {
 struct reconcile_counters {
   std::uint64_t taken = 0;
   std::uint64_t applied_before = 0; ///< applied before the seat was taken, or the leader found
-  std::uint64_t applied_after = 0;  ///< applied since; before protocol 6, possibly earlier
+  std::uint64_t applied_after = 0;  ///< applied since
   std::uint64_t not_applied = 0;    ///< certainly not applied; the caller received the reason
   std::uint64_t unknown = 0;        ///< the outcome stayed unknown, as after a missed deadline
 

@@ -19,10 +19,12 @@
 /// `open_session` has no number. If its reply is lost, the retry may open a second session. The
 /// unused session expires.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/core/data_age.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/core/refusal.hpp>
 #include <understudy/forwarding/call_tracker.hpp>
 #include <understudy/forwarding/command_copies.hpp>
 #include <understudy/forwarding/command_gate.hpp>
@@ -52,11 +54,10 @@ namespace understudy {
 /// The request forwarder of one node.
 class forwarder {
 public:
-  using peer_messages = type_list<requests, answers, members_request>;
-  using later_peer_messages = type_list<relayed_requests>;
+  using peer_messages = type_list<requests, answers, members_request, relayed_requests>;
   using notices = type_list<core_view, proposed, read_ready, applied_outcomes, replica_answer,
-                            local_call, peer_lost, sent_away, drain_calls>;
-  using later_notices = type_list<relay_chosen, digests_compared, pulled_divergence>;
+                            local_call, peer_lost, sent_away, drain_calls, relay_chosen,
+                            digests_compared, pulled_divergence>;
 
   forwarder(member_id self, const forwarder_options& options, random_source random,
             node_life life = node_life::first)
@@ -222,7 +223,7 @@ public:
   }
 
   void on(digests_compared& m, instant, outbox&) {
-    if (m.difference && m.peer)
+    if (m.difference)
       reads_.note_difference(m.peer);
   }
 
@@ -325,20 +326,11 @@ private:
   /// Returns the newest configuration in the log, or null.
   [[nodiscard]] const configuration* roster() const { return view().newest.content.get(); }
 
-  /// Returns true if every member can apply `resume_session`.
-  [[nodiscard]] bool resumes_sessions() const {
-    const auto& committed = view().committed.content;
-    return committed && committed->protocol_version >= resumed_sessions_since;
-  }
-
-  /// Returns why `keep_session` cannot enter the log; `errc::none` if every member can apply it.
-  [[nodiscard]] failure cannot_keep_sessions() const {
-    const auto& committed = view().committed.content;
-    if (!committed)
-      return {errc::no_leader, "this node does not know the protocol version of its cluster yet"};
-    if (committed->protocol_version < kept_sessions_since)
-      return {errc::version_not_in_use, "keeping a session needs protocol version 6"};
-    return {};
+  /// Returns the configuration that keeps `c` out of the log until its raise, or null. A follower
+  /// checks that too, because its leader may run the previous release.
+  [[nodiscard]] const configuration* unraised_for(const call& c) const {
+    const auto* in = view().committed.content ? view().committed.content.get() : roster();
+    return in && in->awaits_raise() && is_write(c.body) ? in : nullptr;
   }
 
   void take_all(std::vector<request>& batch, detail::call_origin from, instant now, outbox& out) {
@@ -362,11 +354,8 @@ private:
       return refuse_anothers_session(c);
     if (copies_of(c))
       return take_copy(std::move(c));
-    if (std::holds_alternative<resume_session>(c.body) && !resumes_sessions())
-      return calls_.refuse(c, errc::busy, "this node does not use protocol version 6 yet");
-    if (std::holds_alternative<keep_session>(c.body))
-      if (auto why = cannot_keep_sessions(); why.code != errc::none)
-        return calls_.refuse(c, why.code, std::move(why.detail));
+    if (const auto* old = c.from.peer() ? unraised_for(c) : nullptr)
+      return calls_.refuse(c, errc::busy, awaited_raise(*old).detail);
     if (const auto* written = std::get_if<command>(&c.body))
       if (auto why = complaint(*written, c.from); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
@@ -475,9 +464,7 @@ private:
 
   void follow_roster(const placed_configuration& committed) {
     const auto news = membership_.update(committed);
-    const bool passes_limit
-        = committed.content && committed.content->protocol_version >= detail::member_sessions_since;
-    calls_.open_as_member(passes_limit ? membership_.session() : session_id{});
+    calls_.open_as_member(membership_.session());
     if (news.session_open)
       calls_.window().opened(membership_.session());
     if (news.seated)
@@ -500,7 +487,7 @@ private:
   void number_own(instant now, outbox& out) {
     if (membership_.session())
       calls_.want_session(now);
-    if (membership_.session() && !membership_.removed() && !draining_.begun() && resumes_sessions())
+    if (membership_.session() && !membership_.removed() && !draining_.begun())
       if (const auto later = calls_.want_resumed(membership_.session(), now))
         out.wake(*later);
     calls_.number_waiting(rules_.session_window, now);
@@ -511,7 +498,7 @@ private:
       return;
     if (view().leads)
       return calls_.each_held([&](ticket id, call& c) {
-        if (is_in_use(id, c, now))
+        if (!waits_for_raise(id, c, now) && is_in_use(id, c, now))
           serve(id, c);
       });
     const auto to = finder_.target(now);
@@ -520,10 +507,12 @@ private:
       out.wake(*later);
     if (!to && !relay)
       return;
-    const bool reads_here = !relay && !membership_.removed() && reads_.is_usable(view(), to, now);
+    const bool reads_here = !relay && !membership_.removed() && reads_.is_usable(view(), now);
     if (auto asked = reads_here ? reads_.ask_for_index(calls_, to, now) : std::nullopt)
       to_leader_.add(to, std::move(*asked), detail::call_overhead_bytes, out);
     calls_.each_held([&](ticket id, call& c) {
+      if (waits_for_raise(id, c, now))
+        return;
       if (reads_here && detail::local_reads::suits(c))
         return out.wake(reads_.gathers_until());
       if (std::exchange(c.reads_here, false))
@@ -533,12 +522,20 @@ private:
       };
       if (!c.from.is_relayed())
         relay ? send(to_relay_, relay) : send(to_leader_, to);
-      else if (knows_protocol(*roster(), to, relays_since))
+      else if (to)
         send(for_members_, to);
     });
     to_leader_.flush(out);
     to_relay_.flush(out);
     for_members_.flush(out);
+  }
+
+  /// Returns true if the call has to be tried again after the raise of the protocol version.
+  [[nodiscard]] bool waits_for_raise(ticket id, const call& c, instant now) {
+    const auto* old = unraised_for(c);
+    if (old)
+      calls_.end_attempt(id, tl::unexpected{awaited_raise(*old)}, interval{0}, now);
+    return old != nullptr;
   }
 
   /// Returns true if the cluster uses a version of the state machine that has the command. A new
@@ -547,16 +544,22 @@ private:
     const auto* written = std::get_if<command>(&c.body);
     if (!written || c.settling || !options_.since_of)
       return true;
-    const auto since = options_.since_of(written->body);
-    const auto why = since <= version_
-                         ? gate_.refusal_of(written->body, view().committed.content)
-                         : failure{errc::version_not_in_use,
-                                   "the command needs version " + std::to_string(since)
-                                       + " of the state machine, but the cluster uses "
-                                       + std::to_string(version_)};
+    const auto& in = view().committed.content;
+    const auto since = options_.since_of(written->body, in ? in->protocol_version : 1);
+    const auto why = since <= version_ ? gate_.refusal_of(written->body, in)
+                                       : lacks_version(written->body, since);
     if (why && view().term_committed)
       calls_.end_attempt(id, tl::unexpected{*why}, interval{0}, now);
     return !why;
+  }
+
+  [[nodiscard]] failure lacks_version(const bytes& body, std::uint32_t since) const {
+    if (options_.since_of(body, protocol_newest) < since)
+      return {errc::version_not_in_use,
+              std::string{"the command"} + detail::cause_text::needs_protocol};
+    return {errc::version_not_in_use, "the command needs version " + std::to_string(since)
+                                          + " of the state machine, but the cluster uses "
+                                          + std::to_string(version_)};
   }
 
   void serve(ticket id, call& c) {

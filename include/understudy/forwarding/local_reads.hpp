@@ -46,14 +46,13 @@ public:
            && !wire::is_for_engine(asked->body);
   }
 
-  /// Returns true if this node's copy is sound and keeps up, and if `leader` gives read indexes.
-  [[nodiscard]] bool is_usable(const core_view& view, member_id leader, instant now) {
+  /// Returns true if this node's copy is sound and keeps up.
+  [[nodiscard]] bool is_usable(const core_view& view, instant now) {
     const auto* roster = view.committed.content.get();
     if (!roster || view.unfit || now < detour_end_)
       return false;
     std::erase_if(differing_, [&](member_id peer) { return !find(*roster, peer); });
-    return differing_.empty() && knows_protocol(*roster, self_, read_indexes_since)
-           && knows_protocol(*roster, leader, read_indexes_since);
+    return differing_.empty() && find(*roster, self_);
   }
 
   // -- requests for an index ---------------------------------------------------------------------

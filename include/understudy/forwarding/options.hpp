@@ -70,7 +70,7 @@ struct forwarder_options {
   /// Internal: returns the version of the state machine that introduced an encoded command. The
   /// leader refuses commands that are too new. `spawn_node` sets this function; none: all commands
   /// are of the first version.
-  std::function<std::uint32_t(const bytes&)> since_of = {};
+  std::function<std::uint32_t(const bytes&, std::uint32_t protocol)> since_of = {};
   /// Internal: fails for a command that must not enter the log. A node with parts sets this
   /// function, because a part can make or change a command after the node has checked its input.
   expected<void> (*check)(const bytes& command) = nullptr;

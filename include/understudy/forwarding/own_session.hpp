@@ -37,7 +37,7 @@ public:
   [[nodiscard]] std::size_t gaps_open() const { return gaps_open_; }
 
   /// Opens later sessions as the member whose first session is `first`, regardless of
-  /// `sessions_max`. The cluster must use `member_sessions_since`. None: opens them as a caller.
+  /// `sessions_max`. None: opens them as a caller.
   void open_as_member(session_id first) { member_ = first; }
 
   /// Returns the request that opens a session, unless there is one or a request is open.

@@ -25,12 +25,16 @@ namespace understudy::web {
 /// headers, so that the page can read the error if the port refuses a header.
 ///
 /// A browser keeps the result for all methods of a path, but only one route may take cookies.
-[[nodiscard]] inline http_answer preflight_answer(const http_request& asked,
-                                                  bool has_cookies = false) {
+/// Without `methods`, it allows those of the library's own routes.
+[[nodiscard]] inline http_answer
+preflight_answer(const http_request& asked, bool has_cookies = false, std::string methods = {}) {
+  if (methods.empty())
+    methods = "GET, HEAD, PUT, POST, DELETE";
+  const bool is_kept = !has_cookies || methods.find(',') == methods.npos;
   http_answer answer{.status = 204,
                      .type = {},
-                     .headers = {{"Access-Control-Allow-Methods", "GET, HEAD, PUT, POST, DELETE"},
-                                 {"Access-Control-Max-Age", has_cookies ? "0" : "600"},
+                     .headers = {{"Access-Control-Allow-Methods", std::move(methods)},
+                                 {"Access-Control-Max-Age", is_kept ? "600" : "0"},
                                  {"Vary", "Access-Control-Request-Headers"}}};
   if (auto names = asked.header("Access-Control-Request-Headers"))
     answer.headers.emplace_back("Access-Control-Allow-Headers", std::move(*names));

@@ -5,6 +5,7 @@
 /// Builds error responses from the table in http_errors.hpp.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/public_text.hpp>
 #include <understudy/http/http_errors.hpp>
 #include <understudy/http/http_message.hpp>
 
@@ -29,29 +30,58 @@ namespace understudy::web {
   return asked.header("Understudy-Session") || asked.header("Idempotency-Key");
 }
 
-/// With `retry`, the certainty also covers the earlier attempts of the write.
-[[nodiscard]] inline http_answer error_answer(std::string_view name, std::string detail = {},
-                                              bool retry = false) {
-  const auto line = http_error_named(name);
+namespace detail {
+
+[[nodiscard]] inline http_answer error_with(const http_error& line, std::string text, bool retry,
+                                            const std::string& application_code = {}) {
   nlohmann::ordered_json body{
       {"error", line.name},
-      {"detail", detail.empty() ? std::string{line.meaning} : std::move(detail)},
+      {"detail", text.empty() ? std::string{line.meaning} : std::move(text)},
       {"certainty", to_string(retry ? certainty_of_retry(line) : line.certainty)}};
+  if (!application_code.empty())
+    body["application_code"] = application_code;
   http_answer answer{.status = line.status, .body = dump(body)};
   if (line.later)
     answer.headers.emplace_back("Retry-After", "1");
   return answer;
 }
 
+/// Returns an error with its whole text, for an operator.
+[[nodiscard]] inline http_answer revealed(http_answer error) {
+  if (error.private_detail.empty() || error.is_event_stream())
+    return error;
+  auto body = nlohmann::ordered_json::parse(error.body);
+  body["detail"] = std::exchange(error.private_detail, {});
+  error.body = dump(body);
+  return error;
+}
+
+} // namespace detail
+
+/// With `retry`, the certainty also covers the earlier attempts of the write. The text of an
+/// `internal` error is private.
+[[nodiscard]] inline http_answer error_answer(std::string_view name, std::string text = {},
+                                              bool retry = false) {
+  const auto line = http_error_named(name);
+  if (line.name != detail::internal_error.name)
+    return detail::error_with(line, std::move(text), retry);
+  auto answer = detail::error_with(line, {}, retry);
+  answer.private_detail = std::move(text);
+  return answer;
+}
+
+/// The body has only the text that any caller may read.
 [[nodiscard]] inline http_answer error_answer(const failure& why, bool retry = false) {
-  const auto name = to_string(why.code);
+  const std::string name{to_string(why.code)};
   const auto line = http_error_named(name);
   // If the table lacks the error, the detail begins with its name.
-  return error_answer(line.name,
-                      line.name == name
-                          ? why.detail
-                          : std::string{name} + (why.detail.empty() ? "" : ": ") + why.detail,
-                      retry);
+  const bool is_listed = line.name == name;
+  auto whole = is_listed ? why.detail : name + (why.detail.empty() ? "" : ": ") + why.detail;
+  const auto shown = is_listed ? understudy::detail::public_detail(why) : name;
+  auto answer = detail::error_with(line, shown, retry, why.application_code);
+  if (shown != whole)
+    answer.private_detail = std::move(whole);
+  return answer;
 }
 
 /// Returns `make()`, or the error `internal` if it throws, for example without memory.

@@ -85,7 +85,9 @@ namespace detail {
   if ((answer.status != 503 && answer.status != 504)
       || !nlohmann::ordered_json::accept(answer.body))
     return answer;
-  return event_answer("retry: 1000\n" + failure_event(answer));
+  auto event = event_answer("retry: 1000\n" + failure_event(answer));
+  event.private_detail = std::move(answer.private_detail);
+  return event;
 }
 
 /// Returns a reply that applies `as_retry_event` if the caller opens a stream.

@@ -37,19 +37,30 @@ public:
             bound.demand_tls([this] { return secrets.certificate(); });
           url = url_of(secrets.options(), bound.address(), host);
           address = host_and_port(bound.address());
+          is_loopback_ = protocol::is_loopback(bound.address().host);
           server.emplace(std::move(bound));
         });
   }
 
   void start(std::optional<admin_rules> rules, http_server::answerer api,
              http_server::trouble_listener trouble, http_server::cluster_source cluster) {
+    is_admin_ = rules.has_value();
     guard_.emplace(secrets, std::move(rules)).is_query = is_query;
+    guard_->methods_of = methods_of;
+    guard_->url = url;
+    guard_->is_loopback = is_loopback_;
+    guard_->is_exposed = server && !is_loopback_ && !insecure;
+    guard_->scrapers = scrapers;
     guard_->is_open = is_open;
     guard_->origins().takes_cookies = takes_cookies;
     api_ = std::move(api);
     if (!server)
       return;
     server->allow(guard_->origins());
+    if (is_admin_)
+      server->rank_callers(is_loopback_ && !secrets.demands_token(), [this](const auto& asked) {
+        return static_cast<int>(guard_->right_of(asked));
+      });
     server->check_uploads([this](const auto& asked) { return own_answer(asked, true); });
     server->start([this](const auto& asked, http_reply reply) { answer(asked, std::move(reply)); },
                   std::move(trouble), std::move(cluster));
@@ -62,9 +73,15 @@ public:
     if (auto own = own_answer(asked, false))
       return reply(std::move(*own));
     api_(asked, [this, &asked, reply = std::move(reply)](http_answer result) {
+      if (is_admin_ && !result.private_detail.empty() && guard_->has_right(asked)
+          && !asked.is_of_other_user)
+        result = detail::revealed(std::move(result));
       reply(guard_->revocable(asked, std::move(result)));
     });
   }
+
+  /// Call it after `start`.
+  [[nodiscard]] const port_guard& guard() const { return *guard_; }
 
   port_secrets secrets;
   http_counters counters;
@@ -75,9 +92,12 @@ public:
   // Set these functions before `start`. Each may be empty.
   decltype(port_guard::is_query) is_query;
   decltype(port_guard::is_open) is_open;
+  decltype(port_guard::methods_of) methods_of;
   decltype(cors_rules::takes_cookies) takes_cookies;
   /// Returns true if a request has no route, but the application may still add one.
   std::function<bool(const http_request&)> awaits_route;
+  const port_secrets* scrapers = nullptr; ///< see `port_guard`
+  bool insecure = false;                  ///< without a token file, it trusts other computers
 
 private:
   /// Keeps an `EventSource` trying. Its route may take cookies, and the event has no data.
@@ -94,7 +114,8 @@ private:
   /// An awaited route may need no token, so its callers must try again.
   [[nodiscard]] std::optional<http_answer> own_answer(const http_request& asked, bool is_upload) {
     auto own = guard_->own_answer(asked, is_upload);
-    if (own && !is_preflight(asked) && awaits_route && awaits_route(asked))
+    if (own && !is_preflight(asked) && !guard_->check_site(asked, asked.header("Origin"))
+        && awaits_route && awaits_route(asked))
       own = error_answer("not_ready", "the application is not ready", may_be_retry(asked));
     if (own)
       ++counters.answers[static_cast<std::size_t>(own->status / 100)];
@@ -103,6 +124,8 @@ private:
 
   std::optional<port_guard> guard_;
   http_server::answerer api_;
+  bool is_admin_ = false;
+  bool is_loopback_ = false;
 };
 
 } // namespace understudy::web

@@ -72,7 +72,7 @@ inline constexpr std::array call_errors{
     http_error{"sequence_reused", 422, unknown, false,
                "a write with other content has used this number or this `Idempotency-Key`"},
     http_error{"reply_too_large", 500, applied, false,
-               "the write was applied, but the session has no space for its reply"},
+               "the write was applied, but its reply was too large to store, or is purged"},
     http_error{
         "machine_stopped", 500, not_applied, false,
         "the state machine has stopped before an entry that it cannot apply; `detail` names it"},
@@ -144,7 +144,7 @@ inline constexpr std::array protocol_errors{
     http_error{"unauthorized", 401, not_applied, false,
                "the token of this port is missing or wrong"},
     http_error{"forbidden", 403, not_applied, false,
-               "the token only reads, or the origin of a preflight request is not listed"},
+               "the caller, its `Origin` or its `Host` lacks the right; `detail` has the remedy"},
     http_error{"no_such_route", 404, not_applied, false, "the path does not exist"},
     http_error{"method_not_allowed", 405, not_applied, false,
                "the path does not support this method; `Allow` lists the supported methods"},

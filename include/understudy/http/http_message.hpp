@@ -38,6 +38,8 @@ struct http_request {
   mutable std::function<void()> on_hang_up = {};
   /// Internal: the server sets it when the caller hangs up, or half a second after the request.
   mutable understudy::detail::hang_up_flag left_after = nullptr;
+  /// Internal: the caller may be another user of this computer. Only the admin port finds that out.
+  mutable bool is_of_other_user = false;
 
   [[nodiscard]] std::optional<std::string> parameter(std::string_view name) const {
     const auto found = std::ranges::find(query, name, &name_value::first);
@@ -62,6 +64,8 @@ struct http_answer {
   /// server notices a lost reader only when it sends, so a part should follow within seconds.
   std::function<void(part_taker)> more = {};
   std::chrono::milliseconds period = {}; ///< minimum time between two calls of `more`
+  /// Internal: the whole text of an error whose body leaves out a private part. The server logs it.
+  std::string private_detail = {};
 
   [[nodiscard]] std::string header(std::string_view name) const {
     const auto found = std::ranges::find_if(

@@ -11,6 +11,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>
@@ -61,7 +62,8 @@ template <class Number> [[nodiscard]] std::optional<Number> parse_number(std::st
     return true;
   if (text == "false" || text == "False" || text == "0")
     return false;
-  return bad_parameter(name + " must be true or false, but is '" + text.substr(0, 80) + "'");
+  return bad_parameter(name + " must be true or false, but is '"
+                       + understudy::detail::cut_text(text, 80) + "'");
 }
 
 /// Returns the parameter `name`, above 0 and at most `most` seconds. The default is `otherwise`.
@@ -74,7 +76,7 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
   if (!(seconds > 0 && seconds <= most))
     return bad_parameter(name + " must be above 0 and at most "
                          + std::to_string(static_cast<std::int64_t>(most)) + " seconds, but is '"
-                         + text->substr(0, 80) + "'");
+                         + understudy::detail::cut_text(*text, 80) + "'");
   const auto wanted = std::chrono::duration_cast<interval>(std::chrono::duration<double>{seconds});
   return std::max(wanted, interval{1}); // 0 would mean no limit
 }
@@ -85,8 +87,8 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
     return *number;
   if (const auto real = parse_number<double>(text); real && *real >= 0 && is_exact_integer(*real))
     return static_cast<std::uint64_t>(*real);
-  return bad_parameter(name + " must be an unsigned 64-bit integer, but is '" + text.substr(0, 80)
-                       + "'");
+  return bad_parameter(name + " must be an unsigned 64-bit integer, but is '"
+                       + understudy::detail::cut_text(text, 80) + "'");
 }
 
 /// Fails if a parameter is not among `known`, or is given twice.
@@ -94,7 +96,7 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
                                                     const std::vector<std::string>& known) {
   for (const auto& [name, value] : asked.query) {
     if (std::ranges::find(known, name) == known.end())
-      return bad_parameter("unknown parameter '" + name.substr(0, 80) + "'"
+      return bad_parameter("unknown parameter '" + understudy::detail::cut_text(name, 80) + "'"
                            + understudy::hint_at(name, known));
     if (std::ranges::count(asked.query, name, &name_value::first) > 1)
       return bad_parameter("the parameter '" + name + "' is given twice");
@@ -132,7 +134,7 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
     how.at_leader = true;
   else if (wanted != "linearizable")
     return bad_parameter("consistency must be linearizable, leader, session or local, but is '"
-                         + wanted.substr(0, 80) + "'");
+                         + understudy::detail::cut_text(wanted, 80) + "'");
   if (value_of(asked, "max_age") && how.consistency != consistency::local)
     return bad_parameter("max_age needs consistency=local");
   if (at_least.has_value() != (how.consistency == consistency::session))

@@ -4,6 +4,7 @@
 /// \file
 /// A table of routes. It dispatches requests and generates the documentation.
 
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/http/write_headers.hpp>
@@ -70,7 +71,7 @@ find_route(const Routes& routes, const http_request& asked) {
   }
   if (allowed.empty())
     return tl::unexpected{
-        error_answer("no_such_route", "the path '" + asked.path.substr(0, 80)
+        error_answer("no_such_route", "the path '" + understudy::detail::cut_text(asked.path, 80)
                                           + "' does not exist; GET / lists all paths")};
   return tl::unexpected{detail::wrong_method(allowed)};
 }

@@ -48,6 +48,9 @@ public:
   /// Returns the refusal of a request whose body has yet to be read, or nothing to read the body.
   using upload_check = std::function<std::optional<http_answer>(const http_request&)>;
 
+  /// Returns a number that rises with the rights of a caller. A caller without any has 0.
+  using caller_rank = std::function<int(const http_request&)>;
+
   /// Returns the cluster that the responses name.
   using cluster_source = std::function<cluster_id()>;
 
@@ -70,6 +73,10 @@ public:
 
   /// Checks each request with a body, before the body uses memory. Call it before `start`.
   void check_uploads(upload_check check);
+
+  /// Lets a caller take the connection of a caller with a lower rank, if the port is full. With
+  /// `finds_users`, the server sets `is_of_other_user`. Call it before `start`.
+  void rank_callers(bool finds_users, caller_rank rank);
 
   void start(answerer answer, trouble_listener trouble = {}, cluster_source cluster = {});
 

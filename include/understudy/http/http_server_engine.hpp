@@ -5,6 +5,7 @@
 // Listens on a port, and accepts its connections. beast/connection.hpp serves them.
 
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/file_budget.hpp>
 #include <understudy/http/beast/connection.hpp>
 #include <understudy/http/beast/port_state.hpp>
 #include <understudy/http/http_server.hpp>
@@ -113,8 +114,10 @@ private:
         return;
       }
       tcp::socket socket{listener_.get_executor()};
+      const int accepted = ::accept4(listener_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC);
       const auto failed = detail::adopt(
-          socket, kind_, ::accept4(listener_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC));
+          socket, kind_,
+          understudy::detail::with_high_number(accepted, port.limits.descriptor_end));
       switch (failed.value()) {
       case 0:
         serve(std::move(socket));
@@ -199,6 +202,11 @@ UNDERSTUDY_SEAM void http_server::allow(cors_rules origins) {
 
 UNDERSTUDY_SEAM void http_server::check_uploads(upload_check check) {
   port_->port.check_upload = std::move(check);
+}
+
+UNDERSTUDY_SEAM void http_server::rank_callers(bool finds_users, caller_rank rank) {
+  port_->port.finds_users = finds_users;
+  port_->port.rank_of = std::move(rank);
 }
 
 UNDERSTUDY_SEAM void http_server::start(answerer answer, trouble_listener trouble,

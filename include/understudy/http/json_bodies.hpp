@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/call_parameters.hpp>
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/http/json_check.hpp>
@@ -47,7 +48,7 @@ public:
   void only(const std::vector<std::string>& known) {
     for (const auto& item : object_.items())
       if (std::ranges::find(known, item.key()) == known.end())
-        return refuse("unknown field '" + item.key().substr(0, 80) + "'"
+        return refuse("unknown field '" + understudy::detail::cut_text(item.key(), 80) + "'"
                       + understudy::hint_at(item.key(), known));
   }
 

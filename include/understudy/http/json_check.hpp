@@ -6,6 +6,7 @@
 /// and needs many times the memory of the text.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -48,7 +49,8 @@ namespace detail {
 /// Receives the events of nlohmann's parser. Each function returns false to end the parsing.
 class json_checker {
 public:
-  explicit json_checker(std::string_view text) : text_{text} {}
+  json_checker(std::string_view text, std::size_t values_max)
+      : text_{text}, values_max_{values_max} {}
 
   bool null() { return count(); }
   bool boolean(bool) { return count(); }
@@ -67,7 +69,8 @@ public:
 
   bool key(const std::string& name) {
     return names_.back().insert(name).second
-           || refuse(errc::undecodable, "the field '" + name.substr(0, 80) + "' is given twice");
+           || refuse(errc::undecodable,
+                     "the field '" + understudy::detail::cut_text(name, 80) + "' is given twice");
   }
 
   bool end_object() {
@@ -84,9 +87,9 @@ public:
 
 private:
   bool count() {
-    return ++values_ <= json_values_max
+    return ++values_ <= values_max_
            || refuse(errc::too_large,
-                     "the body has more than " + std::to_string(json_values_max) + " values");
+                     "the body has more than " + std::to_string(values_max_) + " values");
   }
 
   bool refuse(errc code, std::string why) {
@@ -95,6 +98,7 @@ private:
   }
 
   std::string_view text_;
+  std::size_t values_max_;
   std::vector<std::set<std::string>> names_; ///< of each open object
   std::size_t values_ = 0;
 };
@@ -102,8 +106,9 @@ private:
 } // namespace detail
 
 /// Fails for a syntax error, a repeated field or too many values.
-[[nodiscard]] inline expected<void> check_json(const std::string& text) {
-  detail::json_checker checker{text};
+[[nodiscard]] inline expected<void> check_json(const std::string& text,
+                                               std::size_t values_max = json_values_max) {
+  detail::json_checker checker{text, values_max};
   const auto zero = text.find('\0'); // the parser would ignore the rest
   if (nlohmann::json::sax_parse(text, &checker) && text.find_first_not_of('\0', zero) != text.npos)
     return fail(errc::undecodable, place_in(text, zero) + ": unexpected byte 0");

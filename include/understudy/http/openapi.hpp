@@ -148,7 +148,7 @@ template <class Route> [[nodiscard]] json operation_of(const Route& route) {
 
 /// The fields that all errors share. Later releases may add errors, so `error` is any string.
 inline constexpr const char* error_fields
-    = "error:string detail:string certainty:not_applied|unknown|applied";
+    = "error:string detail:string certainty:not_applied|unknown|applied application_code?:string";
 
 } // namespace openapi
 

@@ -63,9 +63,6 @@ inline void check_port(const std::string& prefix, const port_options& port, comp
   check_file(prefix + "-key", port.key, found);
   detail::check_token_file(prefix + "-token-file", port.token_file, found);
   detail::check_token_file(prefix + "-read-token-file", port.read_token_file, found);
-  if (!port.read_token_file.empty() && port.token_file.empty())
-    found.push_back(prefix + "-read-token-file needs " + prefix
-                    + "-token-file, or callers without a token could write");
   for (const auto& url : port.allowed_origins)
     if (url != cors_rules::any && !origin_of(url))
       found.push_back(
@@ -84,6 +81,10 @@ inline void check_admin(const std::string& prefix, const std::string& address,
   check_port(name, port, found);
   if (!port.allowed_origins.empty() && port.token_file.empty())
     found.push_back(name + "-allow-origin needs " + name + "-token-file");
+  if (!port.read_token_file.empty() && port.token_file.empty() && at
+      && !protocol::is_loopback(at->host))
+    found.push_back(name + "-read-token-file needs " + name
+                    + "-token-file, or callers without a token could write");
   const bool is_protected = !port.certificate.empty() && !port.token_file.empty();
   if (at && !protocol::is_loopback(at->host) && !is_protected && !insecure)
     found.push_back(name + ' ' + in_quotes(address) + " is reachable from other hosts; set " + name
@@ -99,7 +100,10 @@ inline void check_admin(const std::string& prefix, const std::string& address,
   check_admin(prefix, o.listen, o.access, o.insecure, found);
   check_port(prefix + second, o.probe_access, found);
   const auto at = address_of(prefix + second, o.probes, found);
-  if (at && !o.offers.empty() && !protocol::is_loopback(at->host)
+  if (!o.probe_access.read_token_file.empty() && o.probe_access.token_file.empty())
+    found.push_back(prefix + second + "-read-token-file needs " + prefix + second
+                    + "-token-file, or callers without a token could write");
+  if (at && (o.routes || (!o.offers.empty() && !o.authorize)) && !protocol::is_loopback(at->host)
       && o.probe_access.token_file.empty() && !o.insecure)
     found.push_back(prefix + second + ' ' + in_quotes(o.probes)
                     + " offers requests to other hosts; set " + prefix + second

@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// Checks the token and the origin of each request, before an API receives it.
+/// Checks the caller, the origin and the host of each request, before an API receives it.
 
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/cors_rules.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
+#include <understudy/http/own_site.hpp>
 #include <understudy/http/port_options.hpp>
 #include <understudy/http/port_secrets.hpp>
 
@@ -18,10 +20,9 @@
 
 namespace understudy::web {
 
-/// The rules that only the admin port has.
+/// The rules that only the admin port has. There each request with the header `Origin` needs a
+/// token.
 struct admin_rules {
-  /// Any web page can make a browser send a request, which then has the header `Origin`. Each of
-  /// these requests needs a token, and this origin or a listed one.
   std::string own_origin;
   /// Returns true if a token that only reads may get this path.
   bool (*is_open_to_readers)(std::string_view path);
@@ -31,54 +32,88 @@ struct admin_rules {
 class port_guard {
 public:
   explicit port_guard(const port_secrets& secrets, std::optional<admin_rules> admin = {})
-      : secrets_{secrets}, origins_{origins_of(secrets.options())}, admin_{std::move(admin)} {}
+      : url{admin ? admin->own_origin : ""}, secrets_{secrets},
+        origins_{origins_of(secrets.options())}, admin_{std::move(admin)} {}
 
-  /// Returns true if a request only reads, although its method is POST. May be empty.
+  // Each of these functions may be empty.
+
+  /// Returns true if a request only reads, although its method is POST.
   std::function<bool(const http_request&)> is_query;
-  /// Returns true if a request, which may be an upload, needs no token. May be empty.
+  /// Returns true if a request, which may be an upload, needs no token.
   std::function<bool(const http_request&, bool is_upload)> is_open;
+  /// Returns the methods of the application's routes for the path of a request.
+  std::function<std::string(const http_request&)> methods_of;
+
+  std::string url;          ///< at which browsers reach the port
+  bool is_loopback = false; ///< only this computer reaches the port
+  bool is_exposed = false;  ///< other computers reach the port, and it is not meant to be insecure
+  const port_secrets* scrapers = nullptr; ///< its tokens that only read also get `/metrics` here
 
   [[nodiscard]] const cors_rules& origins() const { return origins_; }
   [[nodiscard]] cors_rules& origins() { return origins_; }
+
+  /// Returns the right of a caller. Without a token file, the port trusts this computer, except for
+  /// its other users at the admin port.
+  [[nodiscard]] access_right right_of(const http_request& asked) const {
+    if (secrets_.demands_token())
+      return secrets_.right_of(token_in(asked));
+    return is_exposed               ? access_right::none
+           : asked.is_of_other_user ? access_right::read
+                                    : access_right::full;
+  }
+
+  /// Returns true if a caller needs no further check by the application.
+  [[nodiscard]] bool has_right(const http_request& asked) const {
+    return right_of(asked) >= right_for(asked);
+  }
 
   /// Returns the refusal of a request, or the response to a preflight request. Returns nothing if
   /// the request may reach the API. An upload needs the token, unless `is_open` admits it.
   [[nodiscard]] std::optional<http_answer> own_answer(const http_request& asked,
                                                       bool is_upload = false) const {
-    const auto origin = admin_ ? asked.header("Origin") : std::nullopt;
-    if (origin && origin != admin_->own_origin && !origins_.allows(*origin))
-      return error_answer("invalid_option", "the header Origin must be " + admin_->own_origin
-                                                + "; open the page at this address, or set "
-                                                  "--admin-url or --admin-allow-origin");
-    if (origin && !secrets_.demands_token())
-      return error_answer("invalid_option", "a request with the header Origin needs a token; start "
-                                            "the node with --admin-token-file");
+    const auto origin = asked.header("Origin");
+    if (auto refusal = check_site(asked, origin))
+      return refusal;
     if (is_preflight(asked)) // browsers send it without the token
-      return answer_preflight(asked);
-    if (!secrets_.demands_token() || (!origin && !is_upload && is_public(asked))
+      return preflight_answer(asked, origins_.allows_cookies(asked),
+                              methods_of ? methods_of(asked) : "");
+    const auto granted = right_of(asked);
+    if (granted == access_right::full || (!is_upload && is_public(asked, origin.has_value()))
         || (is_open && is_open(asked, is_upload)))
       return std::nullopt;
-    const auto token = token_in(asked);
-    const auto granted = secrets_.right_of(token);
-    if (granted >= right_for(asked))
+    if (granted >= (admin_ && is_upload ? access_right::full : right_for(asked)))
       return std::nullopt;
+    return refusal_for(asked, granted);
+  }
+
+  /// Returns the response to a caller who lacks the right for a request.
+  [[nodiscard]] http_answer refusal_for(const http_request& asked, access_right granted) const {
+    if (!secrets_.demands_token())
+      return error_answer(
+          "forbidden",
+          admin_
+              ? "without --admin-token-file, only the node's own user and root "
+                "can read data or change the cluster. The node needs AF_NETLINK to recognize them"
+              : "beyond loopback, this request needs --http-token-file",
+          may_be_retry(asked));
     if (granted == access_right::read)
       return error_answer("forbidden",
                           is_read(asked) ? "a token that only reads cannot download the data"
                                          : "this token only reads",
                           may_be_retry(asked));
-    auto refused
-        = error_answer("unauthorized",
-                       token.empty() ? "this port needs the header Authorization: Bearer TOKEN"
-                                     : "the token is not valid for this port",
-                       may_be_retry(asked));
+    auto refused = error_answer("unauthorized",
+                                token_in(asked).empty()
+                                    ? "this port needs the header Authorization: Bearer TOKEN"
+                                    : "the token is not valid for this port",
+                                may_be_retry(asked));
     refused.headers.emplace_back("WWW-Authenticate", "Bearer");
     return refused;
   }
 
   /// Returns the response to an admitted request. A stream ends when its token loses the right.
   [[nodiscard]] http_answer revocable(const http_request& asked, http_answer answer) const {
-    if (answer.more && secrets_.demands_token() && !(is_open && is_open(asked, false)))
+    if (answer.more && secrets_.demands_token()
+        && (has_right(asked) || !(is_open && is_open(asked, false))))
       answer.more = [&secrets = secrets_, token = token_in(asked), needed = right_for(asked),
                      more = std::move(answer.more)](part_taker take) {
         more([&secrets, token, needed, take = std::move(take)](std::optional<std::string> part) {
@@ -88,15 +123,37 @@ public:
     return answer;
   }
 
-private:
-  [[nodiscard]] http_answer answer_preflight(const http_request& asked) const {
-    const auto origin = asked.header("Origin").value_or("");
-    if (origins_.allows(origin))
-      return preflight_answer(asked, origins_.allows_cookies(asked));
-    return error_answer("forbidden", "the origin '" + origin.substr(0, 80) + "' is not listed in "
-                                         + (admin_ ? "--admin" : "--http") + "-allow-origin");
+  /// Refuses the requests of foreign web pages. A token keeps out a page that has rebound its name.
+  [[nodiscard]] std::optional<http_answer>
+  check_site(const http_request& asked, const std::optional<std::string>& origin) const {
+    using understudy::detail::cut_text;
+    if (is_loopback && !secrets_.demands_token() && !is_health_check(asked))
+      if (const auto host = asked.header("Host"); host && !detail::is_own_host(*host, url))
+        return error_answer("forbidden",
+                            "the host '" + cut_text(*host, 80) + "' is not this port's own; use an "
+                                + "address or localhost, or set " + (admin_ ? "--admin" : "--http")
+                                + "-url",
+                            may_be_retry(asked));
+    if (!origin)
+      return std::nullopt;
+    const bool is_foreign
+        = !origins_.allows(*origin) && !detail::is_own_origin(*origin, asked, url);
+    if (is_foreign && !admin_)
+      return error_answer("forbidden",
+                          "the origin '" + cut_text(*origin, 80)
+                              + "' is not listed in --http-allow-origin, and is not the --http-url",
+                          may_be_retry(asked));
+    if (is_foreign)
+      return error_answer("invalid_option", "the header Origin must be " + url
+                                                + "; open the page at this address, or set "
+                                                  "--admin-url or --admin-allow-origin");
+    if (admin_ && !secrets_.demands_token())
+      return error_answer("invalid_option", "a request with the header Origin needs a token; start "
+                                            "the node with --admin-token-file");
+    return std::nullopt;
   }
 
+private:
   [[nodiscard]] static bool is_read(const http_request& asked) {
     return asked.method == "GET" || asked.method == "HEAD";
   }
@@ -109,11 +166,21 @@ private:
                : access_right::full;
   }
 
-  /// Returns true for health checks, and for the admin port's page, which contains no data.
-  [[nodiscard]] bool is_public(const http_request& asked) const {
-    return is_read(asked)
-           && (asked.path == "/livez" || asked.path == "/readyz"
-               || (admin_ && asked.path == "/ui"));
+  [[nodiscard]] static bool is_health_check(const http_request& asked) {
+    return is_read(asked) && (asked.path == "/livez" || asked.path == "/readyz");
+  }
+
+  /// Returns true for health checks, for a scraper's metrics, and for the admin port's page, which
+  /// contains no data.
+  [[nodiscard]] bool is_public(const http_request& asked, bool has_origin) const {
+    if (admin_)
+      return !has_origin
+             && (is_health_check(asked)
+                 || (is_read(asked) && (asked.path == "/ui" || asked.path == "/ui/")));
+    return is_health_check(asked)
+           || (is_read(asked) && asked.path == "/metrics"
+               && (!secrets_.demands_token()
+                   || (scrapers && scrapers->right_of(token_in(asked)) == access_right::read)));
   }
 
   /// Returns the token of a request (RFC 6750); empty if it has none.

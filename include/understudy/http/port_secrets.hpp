@@ -35,16 +35,18 @@ public:
   /// Call `load` before the port serves.
   explicit port_secrets(port_options from) : from_{std::move(from)} {}
 
-  /// Reads the files. If a file is invalid, its previous content stays in use. An invalid file
-  /// never prevents the change of another file.
+  /// Reads the files. An invalid certificate leaves the previous one in use. An invalid token file
+  /// adds no token, and keeps only those that it still has. No file prevents the change of another.
   [[nodiscard]] expected<void> load() {
     const std::lock_guard loading{of_load_}; // the files that were read last must be in use
     changes_.note_reading();
     const auto renewal = load_certificate();
     renewal_is_refused_ = !renewal;
+    const auto readers = load_tokens(from_.read_token_file, read_tokens_);
+    const auto writers = load_tokens(from_.token_file, full_tokens_);
+    has_invalid_tokens_ = !readers || !writers;
     expected<void> all;
-    for (const auto& one : {load_tokens(from_.read_token_file, read_tokens_),
-                            load_tokens(from_.token_file, full_tokens_), renewal})
+    for (const auto& one : {readers, writers, renewal})
       if (all)
         all = one;
       else if (!one)
@@ -61,7 +63,10 @@ public:
   [[nodiscard]] const port_options& options() const { return from_; }
   [[nodiscard]] bool demands_tls() const { return !from_.certificate.empty(); }
   [[nodiscard]] bool demands_token() const { return !from_.token_file.empty(); }
-  [[nodiscard]] bool has_files() const { return demands_tls() || demands_token(); }
+  [[nodiscard]] bool has_files() const {
+    return demands_tls() || demands_token() || !from_.read_token_file.empty();
+  }
+  [[nodiscard]] bool has_invalid_tokens() const { return has_invalid_tokens_; }
 
   /// Returns the certificate for a connection that begins now.
   [[nodiscard]] std::shared_ptr<const tls_context> certificate() const {
@@ -97,10 +102,16 @@ private:
   expected<void> load_tokens(const std::string& path, std::vector<std::string>& to) {
     if (path.empty())
       return {};
-    return read_token_file(path).map([&](std::vector<std::string> next) {
-      const std::lock_guard lock{mutex_};
-      to = std::move(next);
-    });
+    const auto read = read_token_file(path);
+    auto next = read.value_or(to); // only this thread changes `to`
+    if (!read)                     // a token that is in both files must not gain the right to write
+      std::erase_if(next, [&](const std::string& token) {
+        return !detail::has_line(path, token)
+               && (&to == &full_tokens_ || !detail::has_line(from_.token_file, token));
+      });
+    const std::lock_guard lock{mutex_};
+    to = std::move(next);
+    return read.map([](const auto&) {});
   }
 
   expected<void> load_certificate() {
@@ -126,6 +137,7 @@ private:
   std::vector<std::string> read_tokens_;
   std::vector<std::string> full_tokens_;
   std::atomic<bool> renewal_is_refused_ = false;
+  std::atomic<bool> has_invalid_tokens_ = false;
 };
 
 } // namespace understudy::web

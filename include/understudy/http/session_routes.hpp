@@ -58,11 +58,6 @@ inline constexpr std::string_view session_path = "/sessions/";
 /// A session with its own expiry takes two entries. If the second fails, the session expires
 /// unused.
 inline void open(session_service& node, interval expiry, interval limit, const http_reply& reply) {
-  if (expiry.count() > 0) // a refused request must leave no session behind
-    if (const auto now = node.status(); now.cluster && now.protocol_version < kept_sessions_since)
-      return reply(
-          error_answer("version_not_in_use",
-                       "a session with ttl needs protocol version 6: see nodectl use-protocol"));
   node.open_session(limit, [=, &node](const expected<answered<session_id>>& opened) {
     if (!opened)
       return reply(error_answer(opened.error()));

@@ -12,6 +12,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/hex.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/http_parameters.hpp>
 
 #include <array>
@@ -67,7 +68,7 @@ namespace understudy::web::http_sessions {
   if (const auto session = read_session_token(cluster, token))
     return *session;
   return fail(errc::session_unknown,
-              "'" + token.substr(0, 80) + "' is not a session of this cluster");
+              "'" + understudy::detail::cut_text(token, 80) + "' is not a session of this cluster");
 }
 
 /// Reads the three headers that name a write.

@@ -64,14 +64,27 @@ namespace detail {
     if (line.empty())
       continue;
     // A revoked token that was commented out would be valid with its `#`.
-    const auto why = has_several && line.starts_with('#')
-                         ? "begins with #, but a token file has no comments"
-                         : complaint_about_token(line);
+    const auto why = line.starts_with('#') ? "begins with #, but a token file has no comments"
+                                           : complaint_about_token(line);
     if (!why.empty())
       return invalid((has_several ? "line " + std::to_string(number) + ": " : "") + why);
     tokens.emplace_back(line);
   }
   return tokens;
+}
+
+/// Returns true if a line of the file is this token, even if the file is invalid otherwise.
+[[nodiscard]] inline bool has_line(const std::string& path, std::string_view token) {
+  const auto content
+      = security::read_file("token", path, security::readable_by::anybody, token_file_bytes_max);
+  if (!content)
+    return false;
+  const auto text = understudy::decode_text(
+      {reinterpret_cast<const char*>(content->view().data()), content->size()});
+  for (auto rest = text ? std::string_view{*text} : std::string_view{}; !rest.empty();)
+    if (trimmed(understudy::take_line(rest)) == token)
+      return true;
+  return false;
 }
 
 } // namespace detail

@@ -8,6 +8,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>
@@ -65,7 +66,7 @@ inline constexpr std::array unsupported_headers{
   if (!same_header(name.substr(0, own_prefix.size()), own_prefix))
     return {};
   if (std::ranges::none_of(own, is_this))
-    return "is unknown" + understudy::hint_at(name.substr(0, 80), own);
+    return "is unknown" + understudy::hint_at(understudy::detail::cut_text(name, 80), own);
   return refuse_second();
 }
 
@@ -75,7 +76,8 @@ inline constexpr std::array unsupported_headers{
 [[nodiscard]] inline expected<void> check_write_headers(const http_request& asked) {
   for (const auto& header : asked.headers)
     if (const auto why = detail::complaint_about(header, asked); !why.empty())
-      return fail(errc::invalid_option, "the header " + header.first.substr(0, 80) + ' ' + why);
+      return fail(errc::invalid_option,
+                  "the header " + understudy::detail::cut_text(header.first, 80) + ' ' + why);
   return {};
 }
 

@@ -38,6 +38,7 @@ struct catalog_entry {
   const understudy::detail::kind_outline* types = nullptr; ///< set for a kind
   understudy::detail::command_opener open = nullptr;       ///< set for a command with parts
   bool is_offered = false; ///< its JSON leaves out the fields whose version is not in use
+  const std::type_info* type = nullptr; ///< null for a stream
 
   /// Returns true for a message or a query of a kind.
   [[nodiscard]] bool needs_actor() const { return is == sort::message || answer; }
@@ -46,6 +47,15 @@ struct catalog_entry {
   [[nodiscard]] std::string alias() const {
     return member == wire::adopted_member && !needs_actor() ? name.substr(name.find('.') + 1)
                                                             : name;
+  }
+
+  /// Takes a name of this request. In the history and in logs, an erasure has the same name in each
+  /// version of `mailboxes`, so that a search finds it.
+  [[nodiscard]] std::string logged_as(const std::string& called) const {
+    const auto start = called.substr(0, called.find('.') + 1);
+    if (structure == "mailboxes" && called == start + "erase_actors")
+      return start + "erase_names";
+    return structure == "mailboxes" && called == start + "erase_aside" ? start + "erase" : called;
   }
 
   /// Returns the bytes of the request, without the address of its member. No text stands for `{}`.

@@ -6,6 +6,7 @@
 
 #include <understudy/core/nearest_name.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/json/catalog.hpp>
 #include <understudy/json/schema.hpp>
@@ -25,7 +26,7 @@ namespace understudy::web::detail {
 
 /// Appends a list of requests. `common.name` begins each name. A repeated name gets a number.
 inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& common,
-                        std::span<const understudy::detail::request_row> rows, json_form shown,
+                        std::span<const understudy::detail::request_row> rows,
                         bool lacks_payload = false) {
   for (std::size_t tag = 0; tag < rows.size(); ++tag) {
     const auto& row = rows[tag];
@@ -37,9 +38,10 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
     for (int rank = 2; std::ranges::count(to, made.name, &catalog_entry::name) > 0; ++rank)
       made.name = common.name + name + '_' + std::to_string(rank);
     made.tag = tag;
+    made.type = row.type;
     made.since = std::max(common.since, row.since);
-    made.fields = row.fields(shown);
-    made.reply = row.reply ? row.reply(shown) : nullptr;
+    made.fields = row.fields();
+    made.reply = row.reply ? row.reply() : nullptr;
     made.open = row.open;
     made.structure = structure_of(*row.type);
     made.for_operators = suits_operators(made.structure, name);
@@ -77,7 +79,7 @@ inline void add_stream(catalog& to, const std::string& name, const std::string& 
 }
 
 /// A member whose tag repeats the name of an earlier tag ends with its number.
-inline void add_member(catalog& to, const understudy::detail::member_row& member, json_form shown,
+inline void add_member(catalog& to, const understudy::detail::member_row& member,
                        std::set<std::string>& names) {
   using sort = catalog_entry::sort;
   auto name = member.tag ? wire::detail::plain_name(*member.tag) : "";
@@ -87,9 +89,9 @@ inline void add_member(catalog& to, const understudy::detail::member_row& member
     return;
   const auto prefix = name.empty() ? name : name + '.';
   const auto lists = member.requests();
-  add_entries(to.requests, {prefix, sort::command, member.number}, lists.commands, shown,
+  add_entries(to.requests, {prefix, sort::command, member.number}, lists.commands,
               member.lacks_payload);
-  add_entries(to.requests, {prefix, sort::query, member.number}, lists.queries, shown,
+  add_entries(to.requests, {prefix, sort::query, member.number}, lists.queries,
               member.lacks_payload);
   if (std::ranges::any_of(to.requests, [&](const auto& one) {
         return one.name == prefix + "send" && one.structure == "mailboxes";
@@ -102,9 +104,9 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
   try {
     catalog made;
     for (std::set<std::string> names; const auto& member : service.members)
-      add_member(made, member, service.shown, names);
+      add_member(made, member, names);
     for (const auto& row : service.kinds) {
-      auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state(service.shown)});
+      auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state()});
       one.recode = row.recode;
       add_entries(one.requests,
                   {.name = one.name + '/',
@@ -112,14 +114,14 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
                    .since = row.since,
                    .check = row.check,
                    .types = row.types},
-                  row.messages, service.shown);
+                  row.messages);
       add_entries(one.requests,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::query,
                    .since = row.since,
                    .answer = row.answer,
                    .types = row.types},
-                  row.queries, service.shown);
+                  row.queries);
     }
     return made;
   } catch (const std::exception& e) {
@@ -158,7 +160,8 @@ UNDERSTUDY_SEAM expected<catalog_entry> catalog::find(std::string_view name) con
     if (hint.empty() && one.substr(one.find_last_of("./") + 1) == name)
       hint = "; did you mean " + one + '?';
   return fail(errc::invalid_option,
-              "the service describes no request '" + std::string{name.substr(0, 80)} + "'"
+              "the service describes no request '"
+                  + std::string{understudy::detail::cut_text(name, 80)} + "'"
                   + (hint.empty() ? "; nodectl api lists those of admin.api" : hint));
 }
 

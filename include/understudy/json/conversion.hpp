@@ -43,7 +43,7 @@ inline void check_converted_size(std::size_t size) {
 
 /// Returns true if a field of this type can have `coded_suffix`.
 [[nodiscard]] inline bool has_own_texts(const description& part) {
-  const auto how = part.resolved().shown_form();
+  const auto how = part.resolved().form;
   if (how == form::record || how == form::variant || how == form::result || how == form::opaque)
     return false;
   return how == form::text || part.enclosing || std::ranges::any_of(part.parts, has_own_texts);

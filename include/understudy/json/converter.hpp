@@ -36,9 +36,11 @@ struct converted_value {
   }
 };
 
-/// Fails with `undecodable` or `too_large`, and names the path of the offending value.
+/// Fails with `undecodable` or `too_large`, and names the path of the offending value. An
+/// operator's state may have 100 times as many values as a request.
 [[nodiscard]] UNDERSTUDY_SEAM expected<converted_value>
-bytes_from_json(const wire::detail::description& type, const std::string& text);
+bytes_from_json(const wire::detail::description& type, const std::string& text,
+                bool is_state = false);
 
 /// Returns `"NAME":VALUE`, or `"NAME_base64":VALUE` if a text of the value is not UTF-8. Bytes that
 /// contradict `type` become `"NAME_bytes":"BASE64"`. So the only error is `too_large`.

@@ -19,13 +19,14 @@
 namespace understudy::web::detail {
 
 UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& type,
-                                                          const std::string& text) {
-  const auto given = check_json(text).and_then([&] { return parse_json_tree(text); });
+                                                          const std::string& text, bool is_state) {
+  const std::size_t values_max = json_values_max * (is_state ? 100 : 1);
+  const auto given = check_json(text, values_max).and_then([&] { return parse_json_tree(text); });
   if (!given)
     return tl::unexpected{given.error()};
   try {
     for (converted_value made;;) {
-      json_reader reader{made.version};
+      json_reader reader{made.version, 10 * values_max};
       made.data = reader.read(type, *given);
       made.varying = std::move(reader.varying);
       if (reader.needed <= made.version)

@@ -18,7 +18,6 @@ namespace understudy::web::detail {
 /// Returns a value under the name that it has in its record.
 [[nodiscard]] inline json_tree tree_of(const description& type, std::span<const std::byte> data) {
   json_writer writer;
-  writer.opens_records = true;
   for (;;)
     if (wire::input_archive from{data}; writer.pass(type.name, type, from))
       return parse_json_tree('{' + writer.text + '}').value().items.front();

@@ -21,10 +21,9 @@ namespace understudy {
 
 namespace detail {
 
-template <class T> [[nodiscard]] const wire::detail::description& description_in(json_form shown) {
-  static const auto compatible = wire::detail::description_of(T{}, {}, json_form::compatible);
-  static const auto readable = wire::detail::description_of(T{}, {}, json_form::readable);
-  return shown == json_form::readable ? *readable : *compatible;
+template <class T> [[nodiscard]] const wire::detail::description& json_description() {
+  static const auto type = wire::detail::description_of(T{});
+  return *type;
 }
 
 /// Returns the exception that is being handled as an error.
@@ -44,11 +43,10 @@ template <class T> [[nodiscard]] const wire::detail::description& description_in
 /// Fails with `undecodable` or `too_large`, and names the offending field.
 template <wire::codable T>
   requires std::default_initializable<T>
-[[nodiscard]] expected<T> decode_json(const std::string& text,
-                                      json_form shown = json_form::readable) {
+[[nodiscard]] expected<T> decode_json(const std::string& text, json_form = {}) {
   try {
-    auto made = web::detail::bytes_from_json(detail::description_in<T>(shown),
-                                             text.empty() ? "{}" : text);
+    auto made
+        = web::detail::bytes_from_json(detail::json_description<T>(), text.empty() ? "{}" : text);
     if (!made)
       return tl::unexpected{std::move(made.error())};
     expected<T> result{tl::in_place};
@@ -66,16 +64,21 @@ template <wire::codable T>
 /// It leaves out the fields that were added after the version `in_use`, unless they are set.
 template <wire::codable T>
   requires std::default_initializable<T>
-[[nodiscard]] expected<std::string> encode_json(const T& value,
-                                                json_form shown = json_form::readable,
-                                                std::uint32_t in_use = UINT32_MAX) {
+[[nodiscard]] expected<std::string> encode_json(const T& value, std::uint32_t in_use = UINT32_MAX) {
   try {
-    return web::detail::json_of(detail::description_in<T>(shown),
+    return web::detail::json_of(detail::json_description<T>(),
                                 wire::detail::value_writer{std::addressof(value)},
                                 {.after = std::max(in_use, 1U)});
   } catch (...) {
     return detail::failed_conversion();
   }
+}
+
+template <wire::codable T>
+  requires std::default_initializable<T>
+[[nodiscard]] expected<std::string> encode_json(const T& value, json_form,
+                                                std::uint32_t in_use = UINT32_MAX) {
+  return encode_json(value, in_use);
 }
 
 } // namespace understudy

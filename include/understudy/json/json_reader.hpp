@@ -5,6 +5,7 @@
 /// Checks a JSON tree against a description, and encodes it.
 
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/json_bytes.hpp>
 #include <understudy/json/conversion.hpp>
 #include <understudy/json/initial_values.hpp>
@@ -29,7 +30,11 @@ namespace understudy::web::detail {
 /// Encodes one value in one version. Throws `conversion_failure`.
 class json_reader {
 public:
-  explicit json_reader(std::uint32_t version) : version_{version} { to_.select({.used = version}); }
+  /// `values_max` includes the initial values, and bounds the time for one request.
+  json_reader(std::uint32_t version, std::size_t values_max)
+      : version_{version}, values_max_{values_max} {
+    to_.select({.used = version});
+  }
 
   /// The result is complete only if `needed` is not above the reader's version.
   [[nodiscard]] bytes read(const description& type, const json_tree& given) {
@@ -45,26 +50,14 @@ public:
 private:
   using kind = json_tree::kind;
 
-  static constexpr std::size_t values_max = 100'000; ///< bounds the time for one request
-
   void value(const description& part, const json_tree& given) {
     check_converted_size(to_.size());
-    if (++values_ > values_max)
+    if (++values_ > values_max_)
       throw conversion_failure{
           {errc::too_large, "with the initial values of its missing fields, the body has more than "
-                                + std::to_string(values_max) + " values"}};
+                                + std::to_string(values_max_) + " values"}};
     const auto& type = part.resolved();
-    if (has_bytes(type, given))
-      return opaque(type, given);
     type.codes ? coded_enum(type, given) : content(type, given);
-  }
-
-  /// The bytes of a number end with padding. A text can look like base64, so it has only one form.
-  [[nodiscard]] static bool has_bytes(const description& type, const json_tree& given) {
-    if (!type.takes_bytes || given.is != kind::string || value_named(type, given))
-      return false;
-    return type.form == form::text ? type.shows_bytes
-                                   : type.form == form::record || given.text.ends_with('=');
   }
 
   [[nodiscard]] static std::optional<std::size_t> value_named(const description& type,
@@ -78,7 +71,7 @@ private:
   /// Takes a name or a stored code. `load_minimal` often turns an unknown code into a default.
   void coded_enum(const description& type, const json_tree& given) {
     const auto named = value_named(type, given);
-    json_reader code{version_};
+    json_reader code{version_, values_max_};
     code.path_ = path_;
     code.is_coded_ = is_coded_;
     try {
@@ -204,7 +197,7 @@ private:
       const auto part = part_for(type, item);
       if (part == type.parts.end())
         continue;
-      if (item.is == kind::null && (part->form != form::optional || !is_name_of(*part, item.name)))
+      if (item.is == kind::null && (part->form != form::optional || part->name != item.name))
         continue;
       if (std::exchange(values[static_cast<std::size_t>(std::distance(type.parts.begin(), part))],
                         &item))
@@ -229,7 +222,7 @@ private:
                                 const json_tree* fresh) {
     if (fresh && fresh->dump() != tree_of(part, part.initial.view()).dump())
       return false;
-    json_reader alone{UINT32_MAX};
+    json_reader alone{UINT32_MAX, values_max_};
     alone.path_ = path_;
     alone.values_ = values_;
     alone.field(part, given);
@@ -237,12 +230,8 @@ private:
     return alone.to_.take() == part.initial;
   }
 
-  [[nodiscard]] static bool is_name_of(const description& part, std::string_view name) {
-    return name == part.name || (!name.empty() && name == part.alias);
-  }
-
   void field(const description& part, const json_tree& given) {
-    const bool outer = std::exchange(is_coded_, !is_name_of(part, given.name));
+    const bool outer = std::exchange(is_coded_, part.name != given.name);
     value_at(step_to(given), part, given);
     is_coded_ = outer;
   }
@@ -268,8 +257,7 @@ private:
 
   void opaque(const description& type, const json_tree& given) {
     require(given, given.is == kind::string, "a string in base64");
-    const auto* hint = type.form == form::text ? "; plain text needs json_form::readable" : "";
-    const bytes data{decoded(given.text, hint)};
+    const bytes data{decoded(given.text)};
     const auto copy = [&](const bytes& source, std::uint32_t version, wire::output_archive& to) {
       const auto done
           = wire::read_all(source.view(), "has invalid bytes", [&](wire::input_archive& from) {
@@ -277,7 +265,7 @@ private:
               copy_opaque(type, from, to);
             });
       if (!done)
-        refuse(done.error().detail + hint);
+        refuse(done.error().detail);
     };
     copy(data, UINT32_MAX, to_);
     // Only a copy can show whether the value has lost added fields.
@@ -295,12 +283,11 @@ private:
   [[nodiscard]] std::list<description>::const_iterator part_for(const description& type,
                                                                 const json_tree& item) {
     const std::string_view name = item.name;
-    auto found = std::ranges::find_if(
-        type.parts, [&](const description& part) { return is_name_of(part, name); });
+    auto found = std::ranges::find(type.parts, item.name, &description::name);
     if (found == type.parts.end() && name.ends_with(coded_suffix))
       found = std::ranges::find_if(type.parts, [&](const description& part) {
         return has_own_texts(part)
-               && is_name_of(part, name.substr(0, name.size() - coded_suffix.size()));
+               && part.name == name.substr(0, name.size() - coded_suffix.size());
       });
     if (found != type.parts.end() || type.ignores_unknown_fields)
       return found;
@@ -312,7 +299,7 @@ private:
   }
 
   [[nodiscard]] std::string step_to(const json_tree& item) const {
-    return (path_.empty() ? "" : ".") + item.name.substr(0, 80);
+    return (path_.empty() ? "" : ".") + understudy::detail::cut_text(item.name, 80);
   }
 
   void value_at(const std::string& step, const description& type, const json_tree& given) {
@@ -326,10 +313,10 @@ private:
       std::tie(needed, newest) = std::pair{version, path_ + step};
   }
 
-  [[nodiscard]] std::string decoded(const std::string& text, const char* hint = "") const {
+  [[nodiscard]] std::string decoded(const std::string& text) const {
     auto data = from_base64(text);
     if (!data)
-      refuse(std::string{"must be base64 with padding"} + hint);
+      refuse("must be base64 with padding");
     return std::move(*data);
   }
 
@@ -341,7 +328,7 @@ private:
   }
 
   [[noreturn]] void refuse_value(const json_tree& given, const std::string& wanted) const {
-    refuse("must be " + wanted + ", but is " + given.dump().substr(0, 80));
+    refuse("must be " + wanted + ", but is " + understudy::detail::cut_text(given.dump(), 80));
   }
 
   [[noreturn]] void refuse(const std::string& why) const {
@@ -350,6 +337,7 @@ private:
   }
 
   const std::uint32_t version_;
+  const std::size_t values_max_;
   wire::output_archive to_;
   std::string path_;
   std::size_t values_ = 0;

@@ -38,7 +38,6 @@ public:
   }
 
   std::string text;
-  bool opens_records = false; ///< a record is an object in each `json_form`
 
 private:
   struct open_field {
@@ -58,10 +57,7 @@ private:
   void value(const description& part, wire::input_archive& from) {
     if (++depth_ > json_depth_max)
       throw wire::malformed{"values are nested too deeply"};
-    if (const auto& type = part.resolved();
-        type.shows_bytes && !(opens_records && type.form == form::record))
-      opaque(type, from);
-    else if (type.codes)
+    if (const auto& type = part.resolved(); type.codes)
       coded_enum(type, from);
     else
       content(type, from);

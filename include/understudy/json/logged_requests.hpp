@@ -83,7 +83,7 @@ private:
   void add_command(const bytes& command, const std::string& sender) {
     const auto part = wire::split_address(command);
     const auto* type = type_of(part.body, part.member, all_.requests);
-    logged_request whole{.name = type ? type->alias() : name_of_(command),
+    logged_request whole{.name = type ? type->logged_as(type->alias()) : name_of_(command),
                          .sender = sender,
                          .is_routine
                          = type && type->structure == "mailboxes" && !type->for_operators,

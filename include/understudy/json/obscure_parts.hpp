@@ -12,16 +12,15 @@ namespace understudy::web::detail {
 
 /// Returns a text such as `body.key is opaque; body.at.0 has no name`, or no text.
 [[nodiscard]] inline std::string obscure_parts(const description& type, const std::string& path) {
-  constexpr const char* remedy = " without json_form::readable";
-  if (type.shown_form() == form::opaque)
-    return path + " is opaque" + (type.shows_bytes ? remedy : "");
+  if (type.form == form::opaque)
+    return path + " is opaque";
   std::string all;
   const auto add
       = [&](const std::string& text) { all += (all.empty() || text.empty() ? "" : "; ") + text; };
   for (std::size_t position = 0; const auto& part : type.parts) {
     const auto inner = part.name.empty() ? path : path + '.' + part.name;
     if (type.form == form::record && part.name == std::to_string(position))
-      add(inner + " has no name" + (part.alias.empty() ? "" : remedy));
+      add(inner + " has no name");
     add(obscure_parts(part, inner));
     ++position;
   }

@@ -15,7 +15,7 @@ namespace understudy::web::detail {
 
 /// Returns a text such as `{lines: [{sku: string, count: i32}], note: string?}`.
 [[nodiscard]] inline std::string type_text(const description& type) {
-  if (type.shown_form() == form::opaque)
+  if (type.form == form::opaque)
     return "base64";
   const bool is_choice = type.form == form::variant || type.form == form::result;
   std::string parts;
@@ -85,9 +85,9 @@ public:
 
 private:
   [[nodiscard]] json content_of(const description& type) {
-    if (!type.values.empty() && !type.shows_bytes)
+    if (!type.values.empty())
       return number_of(type);
-    switch (type.shown_form()) {
+    switch (type.form) {
     case form::opaque:
       return openapi::schema_of("base64");
     case form::boolean:

@@ -15,6 +15,7 @@
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
 #include <understudy/wire/describe.hpp>
+#include <understudy/wire/json_form.hpp>
 #include <understudy/wire/members.hpp>
 
 #include <array>
@@ -31,11 +32,10 @@ namespace understudy {
 // All these tables are constants. So the compiler generates only the walks through the types.
 namespace detail {
 
-using type_describer = wire::detail::shared_description (*)(json_form);
+using type_describer = wire::detail::shared_description (*)();
 
-template <class T>
-[[nodiscard]] wire::detail::shared_description describe_initial(json_form shown) {
-  return wire::detail::description_of(T{}, {}, shown);
+template <class T> [[nodiscard]] wire::detail::shared_description describe_initial() {
+  return wire::detail::description_of(T{});
 }
 
 struct request_row {
@@ -93,7 +93,7 @@ concept has_requests_of = std::same_as<typename M::commands, typename Other::com
                           && std::same_as<typename M::queries, typename Other::queries>;
 
 template <class M>
-concept plain_structure = has_requests_of<M, typename M::structure_for_strings>;
+concept described_structure = has_requests_of<M, typename M::structure_for_strings>;
 
 /// A queue with strings as keys, and any payload.
 template <class M>
@@ -106,9 +106,9 @@ concept any_topics = has_requests_of<M, typename M::own_topic_requests>;
 
 template <class M, bool Described>
 consteval member_row member_row_of(const std::type_info* tag = nullptr, std::uint16_t number = 0) {
-  if constexpr (plain_structure<M> || (!Described && (named_queues<M> || any_topics<M>)))
+  if constexpr (described_structure<M> || (!Described && (named_queues<M> || any_topics<M>)))
     return {tag, number, requests_of_structure<typename M::structure_for_strings>,
-            !plain_structure<M>};
+            !described_structure<M>};
   else if constexpr (Described)
     return {tag, number, requests_of<M>};
   else
@@ -181,21 +181,17 @@ struct service_description {
   std::span<const detail::member_row> members = {};
   std::span<const detail::kind_row> kinds = {};
   detail::letter_port_opener open_letter_port = nullptr; ///< null: the program lacks named.hpp
-  json_form shown = json_form::compatible;
-  detail::kind_checker check_of_kinds = nullptr; ///< null: the program lacks named.hpp
+  detail::kind_checker check_of_kinds = nullptr;         ///< null: the program lacks named.hpp
 };
 
 /// Describes the commands and queries of `M`, and the states, messages and queries of its kinds of
-/// named actors, for `admin_options::api`. A new service should pass `json_form::readable`.
+/// named actors, for `admin_options::api`.
 template <state_machine M, class... Kinds>
-[[nodiscard]] service_description describe(json_form shown = json_form::compatible) {
+[[nodiscard]] service_description describe(json_form = {}) {
   static_assert((requires { Kinds::kind_name; } && ...),
                 "describe takes the state machine, and then only kinds of named actors");
-  return {&typeid(M),
-          detail::member_rows<M, true>,
-          detail::kind_rows<Kinds...>,
+  return {&typeid(M), detail::member_rows<M, true>, detail::kind_rows<Kinds...>,
           detail::letter_port_for<M, (sizeof...(Kinds) > 0)>,
-          shown,
           detail::kind_checker_for<M, (sizeof...(Kinds) > 0)>};
 }
 

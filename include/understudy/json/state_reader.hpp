@@ -8,6 +8,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/nearest_name.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/json/catalog.hpp>
 #include <understudy/json/conversion.hpp>
 #include <understudy/json/converter.hpp>
@@ -44,12 +45,8 @@ public:
 
 private:
   [[nodiscard]] static bool is_field(const description& part, const json_tree& item) {
-    const auto is_called = [&](const std::string& name) {
-      return !name.empty()
-             && (item.name == name
-                 || (item.name == name + std::string{coded_suffix} && has_own_texts(part)));
-    };
-    return is_called(part.name) || is_called(part.alias);
+    return item.name == part.name
+           || (item.name == part.name + std::string{coded_suffix} && has_own_texts(part));
   }
 
   void check_named(const description& type, const json_tree& given, const std::string& path) const {
@@ -58,7 +55,8 @@ private:
       known.push_back(part.name);
     for (const auto& item : given.items)
       if (std::ranges::none_of(type.parts, [&](const auto& part) { return is_field(part, item); }))
-        refuse(path + item.name.substr(0, 80), "is an unknown field" + hint_at(item.name, known));
+        refuse(path + understudy::detail::cut_text(item.name, 80),
+               "is an unknown field" + hint_at(item.name, known));
     for (const auto& part : type.parts) {
       const auto item
           = std::ranges::find_if(given.items, [&](const auto& one) { return is_field(part, one); });
@@ -84,9 +82,9 @@ read_state(const catalog& all, const std::string& address, const std::string& js
   const auto* kind = all.kind_of(address);
   if (!kind || address == kind->name + '/')
     return fail(errc::invalid_option,
-                "'" + address.substr(0, 80)
+                "'" + understudy::detail::cut_text(address, 80)
                     + "' must be KIND/NAME, with a kind that admin.api describes");
-  auto made = bytes_from_json(*kind->state, json);
+  auto made = bytes_from_json(*kind->state, json, true);
   if (!made)
     return made;
   try {

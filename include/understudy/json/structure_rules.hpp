@@ -52,7 +52,8 @@ namespace understudy::web::detail {
                               "list_names",    "list_oldest",  "describe_name", "set_key_limits",
                               "get_key_usage", "pause_names",  "resume_names",  "list_pauses",
                               "set_aside",     "inspect_name", "list_states",   "list_largest",
-                              "set_state"});
+                              "set_state",     "erase_aside",  "erase_actors",  "cancel_timers",
+                              "list_requests", "list_delayed", "drop_replies"});
   if (structure == "topics")
     return request != "fetch_events";
   if (structure == "queue")

@@ -47,8 +47,7 @@ namespace understudy {
 class puller {
 public:
   using peer_messages = type_list<pull_reply>;
-  using notices = type_list<core_view, stored_through, entered_cluster, peer_lost>;
-  using later_notices = type_list<keep_fresh>;
+  using notices = type_list<core_view, stored_through, entered_cluster, peer_lost, keep_fresh>;
 
   /// Request numbers start at `random`, so that replies to a previous incarnation do not match.
   puller(member_id self, puller_options options, std::uint64_t random = 0)
@@ -95,7 +94,7 @@ public:
       choice_.failed(from, now);
       break;
     }
-    if (unstored_ == unstored || !has_more || size_.replies() == 1 || !can_stream_from(from))
+    if (unstored_ == unstored || !has_more || size_.replies() == 1)
       stream_.reset();
     if (!m.leader || m.leader_silent >= options_.leaderless_after)
       leaderless_at_[from] = now;
@@ -227,12 +226,6 @@ private:
       return instant::max();
     const auto longer = stream_->is_new() ? wait_ - options_.wait : interval{0};
     return stream_->waits_since() + options_.source_timeout + longer;
-  }
-
-  /// Returns true if this node and `source` both know `pull_more`.
-  [[nodiscard]] bool can_stream_from(member_id source) const {
-    return members_ && knows_protocol(*members_, self_, pull_streams_since)
-           && knows_protocol(*members_, source, pull_streams_since);
   }
 
   /// Returns the newest configuration in the log, which may still be rolled back. A new node uses

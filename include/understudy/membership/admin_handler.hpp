@@ -12,9 +12,9 @@
 #include <understudy/membership/handing_over.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
-#include <understudy/roster/layout_votes.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/structure_check.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -177,24 +177,30 @@ public:
   explicit admin_handler(std::shared_ptr<const monitor_options> options)
       : options_{std::move(options)} {}
 
+  /// Refuses new versions unless `why` is empty.
+  void hold_switch(std::string why) { why_no_switch_ = std::move(why); }
+
   /// Takes a request from the monitor of a member, which may be this node.
   void take(member_id from, ticket id, order what, monitor_context s) {
     if (!s.view.leads || !s.view.newest.content)
       return send({from, id, fail(errc::not_leader, {}, s.view.leader)}, s);
     begin_term(s.view);
-    note_protocol(s);
     const auto same = [&](const auto& one) { return one.from == from && one.id == id; };
     if (const auto old = std::ranges::find_if(done_, same); old != done_.end())
       return send(*old, s); // the reply was lost
     if (std::ranges::any_of(open_, same))
       return; // a retry: the reply follows
-    if (awaits_drafts(what, s))
-      return; // the sender repeats the request
     if (open_.size() >= orders_max)
       return send(
           {from, id, fail(errc::overloaded, "too many admin requests are open: try again later")},
           s);
     s.note(decision::instruction, from, s.label(from) + " requests: " + describe(what, s.roster()));
+    if (!why_no_switch_.empty()
+        && (std::holds_alternative<use_machine_version>(what)
+            || std::holds_alternative<use_protocol_version>(what)))
+      return answer(from, id,
+                    fail(errc::rejected, why_no_switch_ + ": first replace the wrong member"), s);
+    complete_versions(what, *s.view.newest.content);
     if (auto good = judge(what, from, s.self, *s.view.newest.content); !good)
       return answer(from, id, tl::unexpected{good.error()}, s);
     if (const auto* t = std::get_if<transfer_leadership>(&what))
@@ -235,7 +241,6 @@ public:
   /// Their senders repeat them.
   void pump(monitor_context s) {
     begin_term(s.view);
-    note_protocol(s);
     decide_leaves(s);
     for (std::size_t i = 0; i < open_.size();) {
       auto& one = open_[i];
@@ -288,31 +293,22 @@ private:
     term_ = view.term;
   }
 
-  /// Runs on every node, because the leader may change between the two steps of an update.
-  void note_protocol(const monitor_context& s) {
-    if (!s.view.newest.content)
+  /// Adds the numbers of this build to a rise of the protocol. A sole structure then has all its
+  /// versions, so a request for one of them changes nothing.
+  void complete_versions(order& what, const configuration& in) const {
+    const auto& own = options_->types.structures;
+    const auto known = options_->self.machine_version;
+    if (auto* rise = std::get_if<use_protocol_version>(&what))
+      rise->numbers = detail::numbers_of(own, known);
+    auto* use = std::get_if<use_machine_version>(&what);
+    if (!use || !own.is_sole || use->version > known || use->version < in.machine_version
+        || in.protocol_version < detail::structures_follow_since)
       return;
-    const auto in_use = s.view.newest.content->protocol_version;
-    const auto before = std::exchange(protocol_, in_use);
-    if (before > 0 && before < in_use && in_use >= layouts_since)
-      drafts_due_ = s.now + options_->order_patience / 2;
-  }
-
-  /// Returns true if `what` is a switch that has to wait for the drafts of a member.
-  ///
-  /// After a rise of the protocol, the members vote on the layout, and then declare their drafts
-  /// again. The wait has a limit, because an older release or a stopped node declares none.
-  [[nodiscard]] bool awaits_drafts(const order& what, const monitor_context& s) const {
-    const auto* use = std::get_if<use_machine_version>(&what);
-    const auto& in = *s.view.newest.content;
-    if (!use || use->version <= in.machine_version || s.now >= drafts_due_ || !options_->types.list)
-      return false;
-    if (std::ranges::any_of(open_, [](const open_order& one) { return one.change != ticket{}; }))
-      return true; // the view does not show that change yet, which may be a vote
-    return std::ranges::any_of(in.members, [&](const member& m) {
-      return m.status == standing::present && m.machine_version == use->version
-             && detail::drafts_of(in, m.id).empty();
-    });
+    // If only other members know the version, they have adopted the structure. The roster refuses.
+    const auto knows = [&](const member& m) { return m.machine_version >= use->version; };
+    const auto* self = find(in, options_->self.id);
+    if ((self && knows(*self)) || std::ranges::none_of(in.members, knows))
+      use->version = in.machine_version;
   }
 
   void carry_out(open_order& one, roster_change what, monitor_context& s) {
@@ -392,8 +388,7 @@ private:
 
   std::shared_ptr<const monitor_options> options_;
   term_number term_ = {};
-  std::uint32_t protocol_ = 0;        ///< in use, as of the last step
-  instant drafts_due_ = {};           ///< end of the wait in `awaits_drafts`
+  std::string why_no_switch_ = {};
   std::vector<open_order> open_ = {}; ///< at most `orders_max`
   std::deque<result> done_ = {};      ///< at most `orders_max`; a retry gets the stored reply
   std::vector<result> own_ = {};

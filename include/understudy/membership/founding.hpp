@@ -12,13 +12,17 @@
 ///
 /// A seed's replies count only from two seconds after its first reply. By then the seed has
 /// reported any founder that asked it earlier, or the cluster of that founder.
+///
+/// A node that awaits its bootstrap asks its seeds too, but does not count as a founder yet.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/membership/entering/seeds.hpp>
+#include <understudy/membership/founding/bootstrap_advice.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/structure_check.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -42,10 +46,10 @@ namespace understudy {
   first.members.front().status = standing::present;
   first.voters = {options.self.id};
   first.machine_version = options.self.machine_version;
-  first.protocol_version = protocol_to_use(options.self.protocol_version);
+  first.protocol_version = options.self.protocol_version;
+  detail::count_from_one(first, options.types);
   if (options.types.list)
-    first.layout = detail::layout_for(first, options.types);
-  fit_to_protocol(first);
+    first.layout = options.types.record_in(first.machine_version);
   return first;
 }
 
@@ -99,11 +103,25 @@ public:
       rival = named;
     const bool goes_first = !rival || options_->self.id < rival;
     const bool is_alone = !others.empty() || !has_names_ || now - began_ >= names_settle;
-    if (all_free && goes_first && is_alone)
+    if (all_free && goes_first && is_alone && !is_held_)
       return true;
     complain(rival, now, out);
     out.wake(now + ask_every);
     return false;
+  }
+
+  /// Returns true while the node waits for an operator's request.
+  [[nodiscard]] bool is_held() const { return is_held_; }
+
+  /// Ends that wait. Fails unless all seeds have just replied that they know no cluster.
+  [[nodiscard]] expected<void> release(instant now) {
+    if (auto why = silence(now); why.code != errc::none)
+      return tl::unexpected{std::move(why)};
+    if (std::exchange(is_held_, false)) {
+      asked_.clear(); // the seeds report other founders only to a founder
+      obstacle_ = {};
+    }
+    return {};
   }
 
   /// Founds the cluster, and returns its id.
@@ -223,36 +241,41 @@ private:
     one.sent = now;
     if (!waits)
       one.asked = now;
-    out.send(place, census_request{.founding = true});
+    out.send(place, census_request{.founding = !is_held_});
   }
 
   /// Emits an event with the reason for the wait, each time it has lasted long.
   void complain(member_id rival, instant now, outbox& out) {
+    if (is_held_)
+      obstacle_ = detail::awaited_bootstrap(silence(now));
     if (complain_at_ == instant{})
       complain_at_ = now + options_->founding_patience;
     if (now < complain_at_)
       return out.wake(complain_at_);
     complain_at_ = now + options_->entering_patience;
-    obstacle_ = rival && rival < options_->self.id
-                    ? failure{errc::another_founder,
-                              "member " + std::to_string(rival.value)
-                                  + " was also started with `found`, and founds the cluster"}
-                    : failure{errc::no_seed_answers, silent(now)};
+    if (!is_held_)
+      obstacle_ = rival && rival < options_->self.id
+                      ? failure{errc::another_founder,
+                                "member " + std::to_string(rival.value)
+                                    + " was also started with `found`, and founds the cluster"}
+                      : failure{errc::no_seed_answers, silence(now).detail};
     out.tell(node_event{.what = node_event::kind::enter_failed,
                         .who = options_->self.id,
                         .code = obstacle_.code,
                         .detail = obstacle_.detail + "; the node keeps asking"});
   }
 
-  [[nodiscard]] std::string silent(instant now) const {
+  /// Counts the seeds without a current reply. The code is `none` if there are none.
+  [[nodiscard]] failure silence(instant now) const {
     const auto others = places_of_others();
     const auto count = std::ranges::count_if(others, [&](member_id place) {
       const auto found = asked_.find(place);
       return found == asked_.end() || !is_free(found->second, now);
     });
-    return std::to_string(count) + " of " + std::to_string(others.size())
-           + " seed addresses do not reply. All must report that they know no cluster before this "
-             "node founds one";
+    return {count == 0 ? errc::none : errc::no_seed_answers,
+            std::to_string(count) + " of " + std::to_string(others.size())
+                + " seed addresses do not reply. All must report that they know no cluster before "
+                  "this node founds one"};
   }
 
   std::shared_ptr<const monitor_options> options_;
@@ -261,6 +284,7 @@ private:
   rival_founders rivals_;
   rival_founders named_; ///< founders that seeds have reported
   bool has_names_ = false;
+  bool is_held_ = options_->awaits_bootstrap;
   instant began_ = {};
   instant complain_at_ = {};
   failure obstacle_ = {};

@@ -97,8 +97,7 @@ private:
     if (s.now >= std::max(direct_until_, next_)) {
       next_ = s.now + timeout_ / 4;
       for (const auto via : s.roster().voters)
-        if (via != s.self && via != s.view.leader && (via == relay_ || s.now >= relay_until_)
-            && knows_relays(s.roster(), s.self, via))
+        if (via != s.self && via != s.view.leader && (via == relay_ || s.now >= relay_until_))
           s.out.send(via, relayed{.what = census_request{}});
     }
     s.out.wake(std::max(direct_until_, next_));

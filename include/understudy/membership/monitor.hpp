@@ -18,6 +18,7 @@
 #include <understudy/membership/administration/orders.hpp>
 #include <understudy/membership/administration/settings_watch.hpp>
 #include <understudy/membership/administration/silence_reporter.hpp>
+#include <understudy/membership/administration/state_watch.hpp>
 #include <understudy/membership/administration/version_watch.hpp>
 #include <understudy/membership/admission.hpp>
 #include <understudy/membership/alone.hpp>
@@ -98,6 +99,7 @@ struct membership_status {
   bool heeds_predecessor = false; ///< a `voting_predecessor` keeps the node unready
   bool announced_stop = false;
   std::vector<member_id> silent_voters = {}; ///< only while `heeds_predecessor` is true
+  failure refusal = {}; ///< set if a peer has recently had no protocol version in common
 };
 
 /// The component that runs all membership tasks of a node.
@@ -105,12 +107,11 @@ class monitor {
 public:
   using peer_messages
       = type_list<census_request, census_reply, enter_request, enter_reply, seat_request, presence,
-                  order_request, order_reply, founding_report>;
-  using later_peer_messages = type_list<digest_report, restore_report, relayed, stop_report,
-                                        stop_decided, silence_report, detail::shutdown_report>;
+                  order_request, order_reply, founding_report, digest_report, restore_report,
+                  relayed, stop_report, stop_decided, silence_report, detail::shutdown_report>;
   using notices = type_list<core_view, change_taken, peer_lost, seed_met, seed_places, seed_refused,
-                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached>;
-  using later_notices = type_list<peer_connected, digests_compared, stop_announced>;
+                            cluster_met, local_order, leave_cluster, calls_drained, peer_reached,
+                            peer_connected, digests_compared, stop_announced, state_digested>;
 
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_options options, random_source random)
@@ -171,6 +172,10 @@ public:
     }
     if (is_member() && options_->relays)
       pass_on(what, context_at(now, out));
+    if (is_member() && what.newcomer.machine_version == options_->self.machine_version)
+      what.newcomer.machine_version // any other build corrects this as a member
+          = detail::declared_version(what.newcomer, options_->types.structures,
+                                     *view_.newest.content);
     if (!is_member())
       out.send(from, enter_reply{.code = errc::not_leader, .leader = entering_.leader()});
     else if (!is_marked_voter(*view_.committed.content, from))
@@ -238,7 +243,10 @@ public:
   }
 
   void on(member_id from, digest_report& what, instant now, outbox& out) {
-    divergences_.heard(from, what, context_at(now, out));
+    if (what.state == digest_sum{})
+      divergences_.heard(from, what, context_at(now, out));
+    else
+      states_.heard(from, what, context_at(now, out));
   }
 
   void on(member_id from, relayed& m, instant now, outbox& out) {
@@ -282,6 +290,8 @@ public:
     divergences_.compared(what, context_at(now, out));
   }
 
+  void on(state_digested& what, instant now, outbox&) { states_.take(what.state, now); }
+
   void on(seed_met& m, instant, outbox&) {
     founding_.met(m), together_.met(m), restoring_.met(m), entering_.met(m), alone_.met(m);
   }
@@ -290,7 +300,11 @@ public:
         alone_.learn(m);
   }
   void on(cluster_met& what, instant, outbox& out) { alone_.met(what, view_, out); }
-  void on(seed_refused& m, instant, outbox&) { entering_.refused(m.why); }
+  void on(seed_refused& m, instant now, outbox&) {
+    entering_.refused(m.why);
+    if (m.why.code == errc::version_unsupported)
+      refusal_ = {m.why, now + options_->entering_patience};
+  }
   void on(peer_reached& m, instant, outbox&) {
     if (m.who == options_->self.id)
       alone_.has_moved();
@@ -333,6 +347,21 @@ public:
 
   void on(stop_announced&, instant now, outbox&) { leaver_.stop().announce(now); }
 
+  /// Takes an operator's request to found the cluster, which the next `settle` begins. Fails with
+  /// `no_seed_answers` while a node is missing, and with another code if waiting cannot help.
+  [[nodiscard]] expected<void> bootstrap() {
+    if (known_cluster() || options_->cluster || (options_->found && !undecided()))
+      return fail(errc::cluster_exists, "a cluster exists already");
+    if (undecided())
+      return founding_.release(settled_);
+    if (restoring_.active())
+      return fail(errc::rejected, "the nodes restore a backup: " + restoring_.obstacle().detail);
+    if (options_->expect == 0)
+      return fail(errc::rejected, "this node only joins; ask a node with --found or --expect");
+    return together_.active() ? together_.release()
+                              : fail(errc::no_seed_answers, "the node is starting");
+  }
+
   void on(calls_drained&, instant, outbox&) { leaver_.drained(), reentry_.drained(); }
   void wake(instant, outbox&) {}
 
@@ -370,11 +399,14 @@ public:
         lead(s);
       silences_.pump(*options_, s);
       version_watch_.pump(s, requests_);
-      layouts_.pump(*options_, s, requests_);
+      if (!view_.committed.content->awaits_raise())
+        layouts_.pump(*options_, s, requests_);
       if (!leaver_.has_begun() && !leaver_.stop().is_announced())
         leader_zone_.pump(s, links_, options_->election_timeout,
                           leadership_ && leadership_->must_stay());
       divergences_.pump(s);
+      states_.pump(options_->compare_states_every, s);
+      admin_.hold_switch(options_->accepts_replay ? "" : states_.problem(s));
       for (const auto who : ends_.pump(s))
         detail::silence_reporter::report_end(who, *options_, s, ends_);
       silent_.pump(*options_, s, ends_);
@@ -401,8 +433,12 @@ public:
     if (result.heeds_predecessor)
       result.silent_voters = predecessor_.silent();
     result.announced_stop = leaver_.stop().is_announced();
+    if (settled_ < refusal_.second)
+      result.refusal = refusal_.first;
     result.trails = lag_.trails();
     result.divergences = divergences_.found();
+    result.divergences.insert(result.divergences.end(), states_.found().begin(),
+                              states_.found().end());
     result.relay = probe_.relay();
     if (leadership_)
       result.plan = leadership_->plan();
@@ -421,6 +457,9 @@ public:
 
   /// Returns this node's newest decisions about seats, with their reasons.
   [[nodiscard]] const class journal& journal() const { return journal_; }
+
+  /// Returns the digest of this node's state at the newest comparison.
+  [[nodiscard]] digest_sum compared_state() const { return states_.own(); }
 
   /// Returns the state of the raft core, as this monitor last received it.
   [[nodiscard]] const core_view& view() const { return view_; }
@@ -443,6 +482,8 @@ public:
 private:
   /// Runs the tasks of the leader, and replies to the members whose stops are decided.
   void lead(monitor_context s) {
+    if (s.roster().awaits_raise())
+      return leadership_->raise_protocol(s);
     leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over(), shutdowns_);
     const stop_decided reply{view_.committed.index};
     for (const auto id : leadership_->take_decided(view_))
@@ -464,7 +505,7 @@ private:
     const bool is_urgent = report->step != stop_step::none || s.own_entry()->stopping;
     if (leadership_)
       leadership_->heard(s.self, *report, view_);
-    else if (knows_protocol(s.roster(), view_.leader, stop_reports_since))
+    else if (view_.leader)
       reminders_.repeat(reminder::of_stop, is_urgent ? options_->seat_retry : presence_pause(),
                         *report, s);
   }
@@ -582,7 +623,8 @@ private:
     const bool may_vanish
         = !view_.committed.content && (founded_ || (together_.active() && view_.newest.content));
     census_reply reply{.cluster = !may_vanish || for_founder ? known_cluster() : cluster_id{},
-                       .founding = undecided() || (may_vanish && (founded_ || for_founder))};
+                       .founding = (undecided() && !founding_.is_held())
+                                   || (may_vanish && (founded_ || for_founder))};
     if (is_member())
       describe_cluster(view_, reply);
     else if (!reply.cluster)
@@ -667,7 +709,8 @@ private:
   version_watch version_watch_;
   detail::layout_watch layouts_ = {};
   leader_zone_keeper leader_zone_ = {};
-  divergence_watch divergences_{options_->compares_digests};
+  divergence_watch divergences_{options_->compares_digests, options_->accepts_replay};
+  detail::state_watch states_ = {};
   detail::end_watch ends_ = {};
   detail::silence_reporter silent_ = {};
   detail::voter_links links_ = {};
@@ -686,9 +729,10 @@ private:
   core_view view_ = {};
   membership state_ = membership::entering;
   failure failure_ = {};
-  cluster_id founded_ = {}; ///< the cluster that this node founded
-  bool shown_ = false;      ///< the committed roster has shown this node
-  bool sent_away_ = false;  ///< this node has learned that it was evicted or removed
+  std::pair<failure, instant> refusal_ = {}; ///< see `membership_status`, and when it expires
+  cluster_id founded_ = {};                  ///< the cluster that this node founded
+  bool shown_ = false;                       ///< the committed roster has shown this node
+  bool sent_away_ = false; ///< this node has learned that it was evicted or removed
 };
 
 } // namespace understudy

@@ -83,6 +83,12 @@ struct monitor_options {
   rejoin_rule rejoin = rejoin_rule::never;
   /// Sends the leader digests of the applied entries, to find members that differ.
   bool compares_digests = true;
+  /// Time between two comparisons of the members' states, if the state machine has `freeze()`; 0:
+  /// only an operator compares them.
+  interval compare_states_every = std::chrono::seconds{3600};
+  bool accepts_replay = false; ///< Internal: as in `node_options`
+  /// Internal: the kinds of named actors that tell a service without a name from others.
+  std::vector<std::string> kinds = {};
   bool relays = true; ///< Internal: the node's forwarder knows `relayed_requests`
   /// Time by which a node may apply entries after the leader, and still be ready; 0: any time.
   interval lag_max = std::chrono::seconds{10};
@@ -98,6 +104,8 @@ struct monitor_options {
   /// Internal: the program's defaults of `rules`. Another value in the cluster causes no
   /// `settings_differ` for them, unless the setting has a flag.
   settings default_rules = {};
+  /// Internal: with `found` or `expect`, the node founds a cluster only after `monitor::bootstrap`.
+  bool awaits_bootstrap = false;
 };
 
 /// Maximum number of seeds.

@@ -118,11 +118,9 @@ struct start_plan {
                                                const std::string& address, bool shows_starts) {
   if (shows_starts || returning.self.address == address)
     return {};
-  return fail(errc::invalid_option,
-              "network: the roster has this node at " + returning.self.address
-                  + ", but it would start at " + address
-                  + ". To move, a node needs `directory` and protocol version "
-                  + std::to_string(starts_shown_since));
+  return fail(errc::invalid_option, "network: the roster has this node at " + returning.self.address
+                                        + ", but it would start at " + address
+                                        + ". To move, a node needs `directory`");
 }
 
 /// Fails with `invalid_option` if a member cannot give up its id to enter again as `name`.

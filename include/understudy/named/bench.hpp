@@ -48,6 +48,7 @@ public:
   virtual expected<reply> call(member_route to, expected<request_body> what) = 0;
   virtual expected<bytes> send(expected<mail::letter> what, bool wants_answer, idempotency_key key)
       = 0;
+  virtual void call_as(std::string caller) = 0;
   virtual expected<bytes> ask(expected<name_query> what) = 0;
   virtual expected<std::vector<mail::list_aside::item>> aside() = 0;
   virtual any_actor machine_front(member_route to, understudy::detail::request_reader read) = 0;
@@ -139,6 +140,9 @@ public:
     return structures::detail::read_answer<void>(
         bench_->send(structures::detail::try_letter<K>(name, what, delay, key), false, key));
   }
+
+  /// Sets `named::caller` for the later calls of `request` and `send`. An empty name ends that.
+  void call_as(std::string caller) { bench_->call_as(std::move(caller)); }
 
   /// Runs a query of a kind on the stored state.
   template <structures::actor_kind K, query_of<K> Q>

@@ -19,7 +19,7 @@ inline constexpr std::size_t requests_max = 1'000;
 /// Returns the encoded reply or an error. It decides the attempt unless that error is a certain no.
 [[nodiscard]] UNDERSTUDY_SEAM expected<bytes>
 request_in_handler(serving_state& by, expected<mail::letter> what,
-                   const understudy::detail::kind_outline& types);
+                   const understudy::detail::kind_outline& types, mail::request_terms terms);
 
 [[nodiscard]] UNDERSTUDY_SEAM expected<bytes> query_in_handler(serving_state& by,
                                                                expected<name_query> what);

@@ -13,7 +13,6 @@
 #include <understudy/named/open_calls.hpp>
 
 #include <algorithm>
-#include <bitset>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -21,6 +20,7 @@
 #include <mutex>
 #include <string>
 #include <utility>
+#include <variant>
 
 namespace understudy::structures::detail {
 
@@ -32,17 +32,9 @@ public:
       : system_{system}, source_{std::move(source)},
         timeout_{std::min<interval>(handle_limit + std::chrono::minutes{2}, duration_max)} {}
 
-  void note_slots(const std::bitset<mail::slot_count>& owned) {
-    const std::lock_guard lock{mutex_};
-    owned_ = owned;
-  }
+  [[nodiscard]] understudy::detail::member_route route() const override { return source_.route; }
 
-  [[nodiscard]] bool serves(const mail::address& name) const override {
-    const std::lock_guard lock{mutex_};
-    return owned_[mail::slot_of(name)];
-  }
-
-  call_result request(mail::letter what, mail::asker by,
+  call_result request(mail::letter what, mail::inner_origin by,
                       const understudy::detail::kind_outline& types, const patience& how) override {
     const auto* checked = source_.body->accepts_types() ? nullptr : &types;
     return await(how, [&](result_taker<bytes> then) {
@@ -104,8 +96,7 @@ private:
   caf::actor_system& system_;
   const call_source source_;
   const interval timeout_;
-  mutable std::mutex mutex_;
-  std::bitset<mail::slot_count> owned_;
+  std::mutex mutex_;
   std::shared_ptr<shared_sender> sender_;
 };
 
@@ -127,8 +118,8 @@ private:
   return fail(errc::stopped, "the attempt of " + by.link->name + " has ended");
 }
 
-/// Returns the refusal that the newest such request got after its attempt was deferred. `mailboxes`
-/// keeps no refusal, so each repetition would run the target again, and be deferred again.
+/// Returns the refusal that the newest such request got after its attempt was deferred. Before its
+/// version 6, `mailboxes` keeps no refusal, so each repetition would be deferred again.
 [[nodiscard]] inline call_result late_refusal(const open_calls& of, const mail::address& to,
                                               std::uint32_t count, std::uint64_t digest) {
   const auto found = of.requests.find({to, count});
@@ -142,7 +133,7 @@ private:
 /// thread that could run the target is deferred too, unless its reply is quick. The next attempt
 /// finds the request by its key.
 [[nodiscard]] inline call_result request_or_defer(serving_state& by, call_port& port,
-                                                  mail::letter what, mail::asker asker,
+                                                  mail::letter what, mail::inner_origin asker,
                                                   const understudy::detail::kind_outline& types) {
   constexpr interval time_per_try = std::chrono::milliseconds{100};
   constexpr interval busy_pause = std::chrono::seconds{1};
@@ -150,11 +141,12 @@ private:
   if (by.current.asked.size() == 1 && std::exchange(calls.deferred, {}) != by.current.id)
     calls.requests.clear();
   const auto digest = digest_of(what.body.data.view());
-  if (auto refusal = late_refusal(calls, what.to, asker.count, digest))
+  if (auto refusal
+      = asker.terms ? call_result{} : late_refusal(calls, what.to, asker.count, digest))
     return refusal;
   const auto sent = calls.requests[{what.to, asker.count}]
       = std::make_shared<open_calls::request>(digest);
-  const auto wait = calls.begin_wait(*by.link, what, true);
+  const auto wait = calls.begin_wait(*by.link, what);
   call_port::patience how{calls.stop_token(*by.link)};
   how.on_result = [sent](const expected<bytes>& got) {
     if (const std::lock_guard lock{sent->mutex}; !got && got.error().code == errc::rejected)
@@ -165,7 +157,7 @@ private:
   auto got = port.request(std::move(what), std::move(asker), types, how);
   const bool is_busy = got && !*got && got->error().code == errc::overloaded;
   if (is_busy || (!got && wait.fills_pool)) {
-    by.effects->again = {.pause = is_busy ? busy_pause : interval{0}, .is_deferral = true};
+    by.effects->again = mail::retry_terms::cut_short(is_busy ? busy_pause : interval{0});
     calls.deferred = by.current.id;
   }
   if (is_busy)
@@ -174,7 +166,8 @@ private:
 }
 
 UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<mail::letter> what,
-                                                   const understudy::detail::kind_outline& types) {
+                                                   const understudy::detail::kind_outline& types,
+                                                   mail::request_terms terms) {
   const auto end_attempt = [&](mail::ending how, failure why) {
     by.decide(how, why.detail);
     return tl::unexpected{std::move(why)};
@@ -186,7 +179,7 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
     return end_attempt(mail::ending::crashed, port ? what.error() : port.error());
   const auto to = what->to;
   if (to == by.link->name)
-    return tl::unexpected{waits_for_itself(to)};
+    return fail(errc::rejected, to + " would wait for itself: use me.send");
   auto& asked = by.current.asked;
   if (asked.size() == requests_max)
     return end_attempt(mail::ending::too_large,
@@ -194,9 +187,18 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
                                              + " requests: continue in a message to its own name"});
   if (by.current.decided) // the handler has seen an error that its next attempt may not see
     return fail(errc::outcome_unknown, by.current.decided->reason);
-  const auto count = static_cast<std::uint32_t>(std::ranges::count(asked, to));
+  mail::inner_origin own{
+      {by.effects->of, static_cast<std::uint32_t>(std::ranges::count(asked, to))}};
+  if (by.current.has_journal) {
+    auto seen = by.current.journal.take();
+    if (!seen)
+      return end_attempt(mail::ending::too_large, seen.error());
+    terms.run = mail::retry_terms::of_run(by.link->number.value).run();
+    terms.seen = std::move(*seen);
+    own.terms = std::move(terms);
+  }
   asked.push_back(to);
-  auto got = request_or_defer(by, **port, std::move(*what), {by.effects->of, count}, types)
+  auto got = request_or_defer(by, **port, std::move(*what), std::move(own), types)
                  .value_or(fail(errc::outcome_unknown, "the attempt has ended before the reply"));
   if (got
       || (got.error().code != errc::outcome_unknown && got.error().code != errc::sequence_reused))
@@ -206,28 +208,64 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
                       "its request to " + to + " has an unknown outcome: " + got.error().detail});
 }
 
-/// Calls `ask(call_port&, patience)` in a blocking handler.
-template <class Ask> [[nodiscard]] expected<bytes> query_with_port(serving_state& by, Ask ask) {
+/// Returns the result that an earlier attempt has stored under `key`. An attempt that cannot find
+/// that out is deferred, and gets the error.
+[[nodiscard]] inline call_result earlier_result(serving_state& by, call_port& port,
+                                                const std::string& key,
+                                                const call_port::patience& how) {
+  auto& own = by.current;
+  if (!own.journal.may_replay())
+    return {};
+  const query asked{encode_query<mailboxes>(mail::read_observation{own.id, key}),
+                    consistency::session, own.read_at};
+  const auto got = port.query_machine(port.route(), asked, how)
+                       .value_or(fail(errc::stopped, "the attempt has ended before the reply"))
+                       .and_then(decode_reply<mail::read_observation>);
+  if (got)
+    return own.journal.replay(*got);
+  by.effects->again = mail::retry_terms::cut_short(std::chrono::seconds{1});
+  by.decide(mail::ending::crashed, got.error().detail);
+  return tl::unexpected{got.error()};
+}
+
+/// Calls `ask(call_port&, patience)` in a blocking handler, unless an earlier attempt has done so.
+template <class Ask>
+[[nodiscard]] expected<bytes> query_with_port(serving_state& by, const std::string& target,
+                                              const bytes& what, Ask ask) {
   return port_for(by, "query").and_then([&](const std::shared_ptr<call_port>& port) {
-    return ask(*port, {by.link->calls->stop_token(*by.link)})
-        .value_or(fail(errc::stopped, "the attempt has ended before the reply"));
+    const call_port::patience how{by.link->calls->stop_token(*by.link)};
+    const auto afresh = [&] {
+      return ask(*port, how)
+          .value_or(fail(errc::stopped, "the attempt has ended before the reply"));
+    };
+    if (!by.current.has_journal)
+      return afresh();
+    auto key = by.current.journal.key_for(target, what);
+    auto earlier = earlier_result(by, *port, key, how);
+    auto got = earlier ? std::move(*earlier) : afresh();
+    by.current.journal.note(std::move(key), got);
+    return got;
   });
 }
 
 UNDERSTUDY_SEAM expected<bytes> query_in_handler(serving_state& by, expected<name_query> what) {
   if (!what)
     return tl::unexpected{std::move(what.error())};
-  return query_with_port(by, [&](call_port& port, const call_port::patience& how) {
-    return port.query_name(std::move(*what), how);
-  });
+  return query_with_port(by, what->to, what->asked.body,
+                         [&](call_port& port, const call_port::patience& how) {
+                           return port.query_name(std::move(*what), how);
+                         });
 }
 
 UNDERSTUDY_SEAM expected<bytes> query_in_handler(serving_state& by,
                                                  understudy::detail::member_route to,
                                                  expected<request_body> what) {
-  return query_with_port(by, [&](call_port& port, const call_port::patience& how) {
-    return port.query_machine(to, std::move(what), how);
-  });
+  if (!what)
+    return tl::unexpected{std::move(what.error())};
+  return query_with_port(by, std::to_string(to.value_or(0)), std::get<query>(*what).body,
+                         [&](call_port& port, const call_port::patience& how) {
+                           return port.query_machine(to, std::move(what), how);
+                         });
 }
 
 } // namespace understudy::structures::detail

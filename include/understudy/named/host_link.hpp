@@ -4,8 +4,6 @@
 /// \file
 /// Holds the data that a named actor shares with its host.
 
-#include <understudy/api/member_route.hpp>
-#include <understudy/api/node_body.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/tools/handler_trace.hpp>
 #include <understudy/named/host/host_driver.hpp>
@@ -119,13 +117,14 @@ struct host_link : understudy::detail::handler_trace {
   generation number;
   fencing_token token;
   singleton_lease lease;
-  std::pair<const node_body*, understudy::detail::member_route> source = {};
-  bool refuses_narrowing = false; ///< sets a message aside if its reply does not fit its type
   field_resets resets = {};
   std::shared_ptr<open_calls> calls = nullptr;
   std::atomic<bool> is_discarded = false;
-  std::atomic<bool> is_doubted;          ///< a silent host may still run this name
-  std::atomic<bool> has_doubted = false; ///< `is_sole` has shown that to the open message
+  std::atomic<bool> is_doubted;           ///< a silent host may still run this name
+  std::atomic<bool> has_doubted = false;  ///< `is_sole` has shown that to the open message
+  std::atomic<bool> is_trial = false;     ///< the open message is suspect
+  std::atomic<bool> needs_keys = false;   ///< see `refusal_in_handler`
+  std::atomic<bool> acts_outside = false; ///< the open message has prepared an outside effect
   handler_clock clock = {};
   thread_grant grant = {};
   /// The positions of the messages with blocking handlers. Only the actor uses them.
@@ -151,5 +150,16 @@ struct host_link : understudy::detail::handler_trace {
     return false;
   }
 };
+
+/// Refuses a message without a key in the thread of a handler, whose attempts would each send it.
+[[nodiscard]] inline std::optional<failure> refusal_in_handler(const mail::address& to) {
+  auto* sender = host_link::of_this_thread();
+  if (!sender || !sender->needs_keys.load(std::memory_order_relaxed))
+    return std::nullopt;
+  const auto why = "a handler can run again, so its named_client refuses a message without a key: "
+                   "use me.request or me.send";
+  sender->warn(sender->name + " has not sent its message to " + to + ", because " + why);
+  return failure{errc::rejected, why};
+}
 
 } // namespace understudy::structures::detail

@@ -4,9 +4,9 @@
 /// \file
 /// Checks the kinds and the options of a host, and derives its terms from them.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
-#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
 
 #include <algorithm>
@@ -15,7 +15,6 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -61,14 +60,12 @@ namespace understudy::structures::detail {
 
 /// Adds the remedy to the refusal of a host that is older than the kinds in use.
 [[nodiscard]] inline failure with_remedy(failure why, const mail::host_terms& terms) {
-  constexpr std::string_view before = understudy::detail::version_refusal::kinds_use;
-  const auto at = why.detail.find(before);
-  if (at == std::string::npos)
+  const auto found = understudy::detail::cause_in(why.detail);
+  if (found.is != cause::host_too_old)
     return why;
-  const auto rest = why.detail.substr(at + before.size());
-  const auto used = rest.substr(0, rest.find(' '));
+  const auto used = std::to_string(found.version);
   if (terms.has_one_version)
-    why.detail.replace(at, before.size(), " of the service, but version ");
+    why.detail = std::string{found.before} + " of the service, but version " + used + " is in use";
   why.detail += terms.has_one_version
                     ? ". Run a build whose service has version " + used + " or a later one"
                     : ". If this build has removed the newest kind, write `static constexpr "
@@ -102,16 +99,23 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
   return add_version(terms, options.service_version, kinds, machine).map([&] { return terms; });
 }
 
-/// Returns the types of the kinds, and warns of the fields that they leave out.
-[[nodiscard]] inline std::vector<kind_types> types_of(const std::vector<hosted_kind>& kinds,
-                                                      std::uint32_t version, bool overrides,
-                                                      const log_sink& warn) {
+/// Returns the types of the kinds. Fails if they leave out a field, unless an operator `overrides`.
+[[nodiscard]] inline expected<std::vector<kind_types>>
+types_of(const std::vector<hosted_kind>& kinds, std::uint32_t version, bool overrides,
+         const log_sink& warn) {
   std::vector<kind_types> all;
   for (const auto& one : kinds)
-    if (one.types)
-      all.emplace_back(one.name, *one.types, overrides).known = version;
-  for (const auto& one : all)
+    if (one.types) {
+      auto& added = all.emplace_back(one.name, *one.types, overrides);
+      added.known = version;
+      added.initial = one.initial;
+      added.first_initial = one.initial ? one.initial(nullptr, version) : bytes{};
+    }
+  for (const auto& one : all) {
+    if (const auto good = one.types.check_own(); !good)
+      return fail(good.error().code, "kind " + one.name + ": " + good.error().detail);
     std::ranges::for_each(one.types.omitted_fields(), std::cref(warn));
+  }
   return all;
 }
 

@@ -34,7 +34,8 @@ namespace understudy::detail {
 template <class M> inline constexpr letter_port_opener letter_port_for<M, true> = open_letter_port;
 
 [[nodiscard]] UNDERSTUDY_SEAM state_check check_of_outlines(const outlines_by_kind& kinds,
-                                                            std::uint16_t member);
+                                                            std::uint16_t member,
+                                                            bool names_service);
 
 template <class M> inline constexpr kind_checker kind_checker_for<M, true> = check_of_outlines;
 
@@ -52,9 +53,6 @@ namespace detail {
 using understudy::detail::name_query;
 using understudy::detail::name_reply;
 
-/// Only a future can block the handler that makes a call.
-enum class call_form : std::uint8_t { callback, future, plain_send };
-
 /// The sender that all `named_client`s of one node or client share.
 class shared_sender;
 
@@ -66,12 +64,11 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
                                  understudy::detail::http_caller http = {},
-                                 call_form form = call_form::callback);
+                                 bool is_plain_send = false, std::string caller_name = {});
 
 /// See `name_reader::add`. `then` runs in the reader's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
-                              const std::stop_token& stop, result_taker<name_reply> then,
-                              call_form form = call_form::callback);
+                              const std::stop_token& stop, result_taker<name_reply> then);
 
 /// Fails with `timed_out` if the caller has waited in vain.
 [[nodiscard]] UNDERSTUDY_SEAM expected<bytes> body_of(expected<name_reply> got);
@@ -104,6 +101,7 @@ template <class K, class M>
   if (key && key->empty())
     return fail(errc::rejected, "the idempotency key is empty");
   try {
+    wire::detail::check_whole(what);
     return encode_letter<K>(name, what, valid_delay(delay), wire::item_order::sorted);
   } catch (const std::exception& e) {
     return fail(errc::rejected, std::string{"the message cannot be encoded: "} + e.what());
@@ -186,9 +184,8 @@ template <actor_kind K> using named_actor = typename detail::kind_interface<K>::
 /// A client, its actors and its open calls are handles of their node or client. Every call is
 /// thread-safe and non-blocking. Each `async_` function takes a callback or a coroutine.
 ///
-/// A handler should prefer `named::request`, because each of its attempts sends a new message here.
-/// Its futures end when its attempt is discarded. A `request` is refused if it goes to the
-/// handler's name, or if it needs a thread of this host while all of them wait for such requests.
+/// A handler uses `named::request` and `named::send`. In its thread, a message without a key is
+/// refused, because each attempt would send it again.
 class named_client {
 public:
   /// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine.
@@ -208,8 +205,8 @@ public:
   template <actor_kind K, class M>
   [[nodiscard]] std::future<expected<mail::reply_of<M>>>
   request(std::string_view name, const M& what, idempotency_key key = {}) const {
-    return detail::as_future<mail::reply_of<M>>(sending<K, mail::reply_of<M>>(
-        detail::call_form::future, detail::try_letter<K>(name, what, {}, key), true, key));
+    return detail::as_future<mail::reply_of<M>>(
+        sending<K, mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   template <actor_kind K, class M>
@@ -217,8 +214,7 @@ public:
                      idempotency_key key = {}) const {
     return detail::as_deferred<mail::reply_of<M>>(
         std::move(on),
-        sending<K, mail::reply_of<M>>(detail::call_form::callback,
-                                      detail::try_letter<K>(name, what, {}, key), true, key));
+        sending<K, mail::reply_of<M>>(detail::try_letter<K>(name, what, {}, key), true, key));
   }
 
   /// Succeeds once the message is accepted. It enters its mailbox after `delay`, or now if that is
@@ -227,32 +223,30 @@ public:
   [[nodiscard]] std::future<expected<void>> send(std::string_view name, const M& what,
                                                  any_interval delay = {},
                                                  idempotency_key key = {}) const {
-    return detail::as_future<void>(sending<K, void>(
-        detail::call_form::future, detail::try_letter<K>(name, what, delay, key), false, key));
+    return detail::as_future<void>(
+        sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
   template <actor_kind K, class M>
   auto async_send(executor on, std::string_view name, const M& what, any_interval delay = {},
                   idempotency_key key = {}) const {
     return detail::as_deferred<void>(
-        std::move(on), sending<K, void>(detail::call_form::callback,
-                                        detail::try_letter<K>(name, what, delay, key), false, key));
+        std::move(on), sending<K, void>(detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
   /// Runs a query on the committed state. It starts no actor, and waits for no message.
   template <actor_kind K, query_of<K> Q>
   [[nodiscard]] std::future<expected<typename Q::reply>> query(std::string_view name, const Q& what,
                                                                const read_options& how = {}) const {
-    return detail::as_future<typename Q::reply>(asking<typename Q::reply>(
-        detail::call_form::future, detail::try_query<K>(name, what, how)));
+    return detail::as_future<typename Q::reply>(
+        asking<typename Q::reply>(detail::try_query<K>(name, what, how)));
   }
 
   template <actor_kind K, query_of<K> Q>
   auto async_query(executor on, std::string_view name, const Q& what,
                    const read_options& how = {}) const {
     return detail::as_deferred<typename Q::reply>(
-        std::move(on), asking<typename Q::reply>(detail::call_form::callback,
-                                                 detail::try_query<K>(name, what, how)));
+        std::move(on), asking<typename Q::reply>(detail::try_query<K>(name, what, how)));
   }
 
   /// Returns the reply to a query as soon as it differs from `known`. Fails with `timed_out` after
@@ -262,8 +256,8 @@ public:
   [[nodiscard]] std::future<expected<typename Q::reply>>
   wait_for_change(std::string_view name, const Q& what, const typename Q::reply& known,
                   any_interval limit, const std::stop_token& stop = {}) const {
-    return detail::as_future<typename Q::reply>(asking<typename Q::reply>(
-        detail::call_form::future, detail::try_query<K>(name, what, {}, &known, limit), stop));
+    return detail::as_future<typename Q::reply>(
+        asking<typename Q::reply>(detail::try_query<K>(name, what, {}, &known, limit), stop));
   }
 
   template <actor_kind K, query_of<K> Q>
@@ -272,8 +266,7 @@ public:
                              const std::stop_token& stop = {}) const {
     return detail::as_deferred<typename Q::reply>(
         std::move(on),
-        asking<typename Q::reply>(detail::call_form::callback,
-                                  detail::try_query<K>(name, what, {}, &known, limit), stop));
+        asking<typename Q::reply>(detail::try_query<K>(name, what, {}, &known, limit), stop));
   }
 
   /// Returns the committed state, or the initial state of a new name. It starts no actor.
@@ -290,28 +283,26 @@ public:
 
 private:
   template <class K, class Reply>
-  [[nodiscard]] auto sending(detail::call_form form, expected<mail::letter> what, bool wants_answer,
+  [[nodiscard]] auto sending(expected<mail::letter> what, bool wants_answer,
                              idempotency_key key) const {
-    return [form, by = sender_, what = std::move(what), wants_answer, limit = timeout_,
+    return [by = sender_, what = std::move(what), wants_answer, limit = timeout_,
             own_key = std::string{key.value_or("")}](auto then) {
       auto decode = [then = std::move(then)](const expected<bytes>& got) {
         then(detail::read_answer<Reply>(got));
       };
       detail::send_letter(*by, what, wants_answer, limit, std::move(decode), own_key,
-                          &understudy::detail::outline_of_kind<K>, {}, form);
+                          &understudy::detail::outline_of_kind<K>);
     };
   }
 
   template <class Reply>
-  [[nodiscard]] auto asking(detail::call_form form, expected<detail::name_query> what,
+  [[nodiscard]] auto asking(expected<detail::name_query> what,
                             const std::stop_token& stop = {}) const {
-    return [form, by = sender_, what = std::move(what), stop, limit = timeout_](auto then) {
-      detail::ask_name(
-          *by, what, limit, stop,
-          [then = std::move(then)](expected<detail::name_reply> got) {
-            then(detail::body_of(std::move(got)).and_then(decode_reply_as<Reply>));
-          },
-          form);
+    return [by = sender_, what = std::move(what), stop, limit = timeout_](auto then) {
+      detail::ask_name(*by, what, limit, stop,
+                       [then = std::move(then)](expected<detail::name_reply> got) {
+                         then(detail::body_of(std::move(got)).and_then(decode_reply_as<Reply>));
+                       });
     };
   }
 

@@ -11,9 +11,8 @@
 #include <understudy/named/calls/name_reader.hpp>
 #include <understudy/named/calls/reader_check.hpp>
 #include <understudy/named/calls/sender.hpp>
+#include <understudy/named/host_link.hpp>
 #include <understudy/named/named_client.hpp>
-#include <understudy/named/open_calls.hpp>
-#include <understudy/named/serving_actor.hpp>
 #include <understudy/observe/events.hpp>
 #include <understudy/structures/mailboxes/stored_kinds.hpp>
 
@@ -168,89 +167,32 @@ UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from
       });
 }
 
-[[nodiscard]] inline failure waits_for_itself(const mail::address& name) {
-  return {errc::rejected, name + " would wait for itself: use named::send"};
-}
-
-/// Returns `then` for a message that a handler sends. `then` gets `outcome_unknown` as soon as the
-/// host discards that attempt, but the message continues.
-[[nodiscard]] inline result_taker<bytes> ending_with_attempt(shared_sender& by, host_link& sender,
-                                                             open_calls::wait wait,
-                                                             result_taker<bytes> then) {
-  struct open_call {
-    open_calls::wait wait;
-    result_taker<bytes> then;
-    std::optional<std::stop_callback<std::function<void()>>> on_stop = {};
-
-    void end(expected<bytes> got) {
-      wait = {};
-      if (const auto once = std::exchange(then, nullptr))
-        once(std::move(got));
-    }
-  };
-  const std::shared_ptr<open_call> call{
-      new open_call{std::move(wait), by.guarded(std::move(then))}};
-  const auto give_up = [weak = std::weak_ptr{call}](sender_actor&) {
-    if (const auto open = weak.lock())
-      open->end(fail(errc::outcome_unknown, "the handler's attempt has ended before the reply"));
-  };
-  call->on_stop.emplace(sender.calls->stop_token(sender), [weak = by.weak_from_this(), give_up] {
-    if (const auto own = weak.lock())
-      own->sending.post(give_up);
-  });
-  return [call](expected<bytes> got) { call->end(std::move(got)); };
-}
-
-/// Refuses the request of a handler if its reply could never come.
-[[nodiscard]] inline expected<open_calls::wait> admit_request(shared_sender& by, host_link& sender,
-                                                              const mail::letter& what) {
-  const bool is_of_host = sender.source == by.source;
-  if (is_of_host && what.to == sender.name)
-    return tl::unexpected{waits_for_itself(what.to)};
-  auto wait = sender.calls->begin_wait(sender, what, is_of_host);
-  const auto port = sender.calls->port.lock();
-  if (wait.fills_pool && port && port->serves(what.to))
-    return fail(errc::overloaded,
-                what.to
-                    + " needs a thread of its kind, but all of them wait for such "
-                      "requests: use me.request, or raise threads_max");
-  return wait;
-}
-
 UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
-                                 understudy::detail::http_caller http, call_form form) {
+                                 understudy::detail::http_caller http, bool is_plain_send,
+                                 std::string caller_name) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
-  const bool is_plain_send = form == call_form::plain_send;
-  if (auto* sender = form == call_form::future ? host_link::of_this_thread() : nullptr) {
-    auto wait = wants_answer ? admit_request(by, *sender, *what) : open_calls::wait{};
-    if (!wait)
-      return then(tl::unexpected{std::move(wait.error())});
-    then = ending_with_attempt(by, *sender, std::move(*wait), std::move(then));
-  }
+  if (auto why = key.empty() ? refusal_in_handler(what->to) : std::nullopt)
+    return then(tl::unexpected{std::move(*why)});
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
-                   http = std::move(http), is_plain_send,
+                   http = std::move(http), is_plain_send, caller_name = std::move(caller_name),
                    types = by.source.first->accepts_types() ? nullptr : types,
                    guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.follow_switch(letter.body.version);
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
-                  std::move(guarded), std::move(key), types, std::move(http), is_plain_send);
+                  std::move(guarded), std::move(key), types, std::move(http), is_plain_send,
+                  std::move(caller_name));
   });
 }
 
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
-                              const std::stop_token& stop, result_taker<name_reply> then,
-                              call_form form) {
+                              const std::stop_token& stop, result_taker<name_reply> then) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   what->timeout = timeout;
-  auto* handler
-      = stop.stop_possible() || form != call_form::future ? nullptr : host_link::of_this_thread();
-  by.reading.post([asked = std::move(*what),
-                   stop = handler ? handler->calls->stop_token(*handler) : stop,
-                   own = by.shared_from_this(),
+  by.reading.post([asked = std::move(*what), stop, own = by.shared_from_this(),
                    guarded = by.guarded(std::move(then))](reader_actor& in) mutable {
     const auto on_stop
         = std::make_shared<std::optional<std::stop_callback<std::function<void()>>>>();
@@ -303,12 +245,10 @@ public:
                });
       return static_cast<enqueue_result>(true);
     }
-    if (letter && what->mid.is_request() && serves(what->sender, letter->to))
-      letter = tl::unexpected{waits_for_itself(letter->to)};
     const bool wants_answer = what->sender && (what->mid.is_request() || decode);
     send_letter(*by_, std::move(letter), wants_answer, timeout_,
                 responder{what->sender, what->mid, wants_answer ? decode : nullptr}, {}, types, {},
-                what->mid.is_request() ? call_form::callback : call_form::plain_send);
+                !what->mid.is_request());
     return static_cast<enqueue_result>(true);
   }
 
@@ -333,11 +273,6 @@ private:
     }
   };
 
-  [[nodiscard]] bool serves(const any_actor& who, const mail::address& whom) const {
-    const auto* serving = who ? dynamic_cast<const serving_actor*>(who->get()) : nullptr;
-    return serving && serving->link->source == by_->source && serving->link->name == whom;
-  }
-
   const std::shared_ptr<shared_sender> by_;
   const std::string to_;
   const message_encoder encode_;
@@ -355,12 +290,13 @@ UNDERSTUDY_SEAM any_actor spawn_name_front(std::shared_ptr<shared_sender> by, st
 
 namespace understudy::detail {
 
-UNDERSTUDY_SEAM state_check check_of_outlines(const outlines_by_kind& kinds, std::uint16_t member) {
+UNDERSTUDY_SEAM state_check check_of_outlines(const outlines_by_kind& kinds, std::uint16_t member,
+                                              bool names_service) {
   std::vector<structures::detail::kind_types> all;
   all.reserve(kinds.size());
   for (const auto& [name, outline] : kinds)
     all.emplace_back(name, *outline);
-  return structures::detail::check_of_kinds(std::move(all), member);
+  return structures::detail::check_of_kinds(std::move(all), member, names_service);
 }
 
 UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of,
@@ -375,7 +311,7 @@ UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of
     };
     structures::detail::send_letter(*by, std::move(what), one.wants_answer, one.timeout,
                                     std::move(with_index), std::move(one.key), one.types,
-                                    std::move(one.http));
+                                    std::move(one.http), false, std::move(one.caller));
   };
   const auto ask
       = [by](name_query one, const std::stop_token& stop, result_taker<name_reply> then) {

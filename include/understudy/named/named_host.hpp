@@ -53,7 +53,7 @@ struct host_options {
   /// the service's log.
   log_sink log = log_to_stderr;
   /// The names of this host wait for its lease even if its process is silent, or seems to have
-  /// ended. So a false alarm cannot make `is_held` true in two actors.
+  /// ended. So no handler overlaps its new attempt during that lease.
   bool keeps_lease = false;
   /// The version of all kinds, with the effects of `understudy::service_version`. 0: that of the
   /// combined machine, if it declares one.
@@ -80,6 +80,7 @@ struct hosted_kind {
   std::shared_ptr<const detail::serving_actor::starter> start = nullptr;
   std::vector<const std::type_info*> messages = {}; ///< for the log
   const understudy::detail::kind_outline* types = nullptr;
+  detail::initial_encoder initial = nullptr;
 };
 
 /// Describes a kind for `spawn_host`. Each new actor calls `serve(self, me)` in its own thread,
@@ -96,7 +97,8 @@ template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
           std::move(options),
           std::make_shared<const detail::serving_actor::starter>(std::move(start)),
           detail::types_in(typename K::messages{}),
-          &understudy::detail::outline_of_kind<K>};
+          &understudy::detail::outline_of_kind<K>,
+          detail::encode_initial<K>};
 }
 
 /// One process's part in the named actors. It stops like a `singleton`: with `stop`, with its last

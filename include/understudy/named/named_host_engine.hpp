@@ -50,29 +50,45 @@ public:
       obstacle_.clear();
   }
 
+  /// Keeps the result of `show` while the host waits for a newer version of `mailboxes`.
+  template <class Show> void wait(Show show) {
+    const std::lock_guard lock{wait_mutex_};
+    if (!remark_)
+      remark_ = show();
+  }
+
+  void end_wait() {
+    const std::lock_guard lock{wait_mutex_};
+    remark_ = nullptr;
+  }
+
   const understudy::detail::node_guests::condition obstacle = [this] {
     const std::lock_guard lock{mutex_};
     return obstacle_;
   };
-  // These flags keep the host from joining again: see `host_driver::on_unfit`.
-  std::atomic<bool> is_unfit = false;
-  std::atomic<bool> has_stalled = false; ///< until the node has applied all committed entries
-  std::atomic<bool> lags
-      = false; ///< as `has_stalled`, but the host joins if there is no other host
-  /// While one of them is clogged, the host joins only if there is no other host.
   std::vector<std::weak_ptr<const blocking_pool>> pools;
   understudy::detail::state_check kinds; ///< precedes each snapshot of the node
 
-  [[nodiscard]] bool has_clogged_pool() const {
-    return std::ranges::any_of(pools, [](const auto& weak) {
+  /// Calls a member function of the `host_fitness`.
+  auto tell_fitness(auto function, auto... arguments) {
+    const std::lock_guard lock{mutex_};
+    return (fitness_.*function)(arguments...);
+  }
+
+  [[nodiscard]] host_fitness::return_terms to_return() {
+    const auto is_clogged = [](const auto& weak) {
       const auto one = weak.lock();
       return one && one->is_clogged();
-    });
+    };
+    return tell_fitness(&host_fitness::to_return, std::ranges::any_of(pools, is_clogged));
   }
 
 private:
   std::mutex mutex_;
+  host_fitness fitness_;
   std::string obstacle_ = "the host of named actors has not joined yet";
+  std::mutex wait_mutex_; ///< the status reads `obstacle` while a remark changes it
+  std::shared_ptr<const void> remark_;
 };
 
 /// The data that all leases of a host share.
@@ -150,7 +166,6 @@ private:
   public:
     actor_link(host_actor& to, const mail::activation_start& of)
         : host_link{of, to.lease_}, to_{to}, address_{forget_type(to.ctrl())} {
-      source = to.source.id();
       resets = to.resets_;
     }
 
@@ -193,7 +208,7 @@ private:
   }
 
   void on_event(const node_event& what) override {
-    host_->on_event(what, clock().now());
+    host_->on_event(what);
     plan_step();
   }
 
@@ -232,7 +247,6 @@ private:
   }
 
   void show_slots(const slot_set& owned) override {
-    plan_->port->note_slots(owned);
     const auto slots = owned.count();
     if (slots == slots_)
       return;
@@ -253,22 +267,14 @@ private:
   }
 
   void on_unfit(unfitness why) override {
-    if (why == unfitness::lacks_threads) {
-      warn("no actor has got a thread within handle_limit, so all names move");
-      plan_->admission->is_unfit = true;
-      understudy::detail::spawn_body(
-          system(), [admission = plan_->admission] { admission->is_unfit = false; });
-    } else if (why == unfitness::node_stalls) {
-      warn("the node applies no entries, so all names move until it has caught up");
-      plan_->admission->has_stalled = true;
-    } else if (why == unfitness::node_lags) {
-      warn("the node applies entries long after the leader, so all names move until it keeps up");
-      plan_->admission->lags = true;
-    } else if (why == unfitness::machine_stopped
-               && source.body->lives) { // a client continues at another node
-      warn("the node's state machine has stopped, so all names move");
-      plan_->admission->is_unfit = true;
-    }
+    if (why == unfitness::machine_stopped && !source.body->lives)
+      return; // a client continues at another node
+    if (const auto* line = plan_->admission->tell_fitness(&host_fitness::give_up, why))
+      warn(line);
+    if (why == unfitness::lacks_threads)
+      understudy::detail::spawn_body(system(), [admission = plan_->admission] {
+        admission->tell_fitness(&host_fitness::on_free_thread);
+      });
   }
 
   std::shared_ptr<const host_plan> plan_;
@@ -292,7 +298,7 @@ private:
   };
 }
 
-/// Clears `has_stalled` and `lags` if the node soon applies all entries that are committed now.
+/// Calls `host_fitness::on_caught_up` if the node soon applies all entries that are committed now.
 inline void look_for_progress(const understudy::detail::call_source& at,
                               const std::shared_ptr<host_admission>& admission, interval deadline) {
   const auto ask_node = [route = at.route, deadline](const node_body& body, consistency how,
@@ -306,29 +312,65 @@ inline void look_for_progress(const understudy::detail::call_source& at,
                                               then(got->index);
                                           }});
   };
-  ask_node(
-      *at.body, consistency::linearizable, {}, [=, weak = std::weak_ptr{at.body}](log_index last) {
-        if (const auto body = weak.lock())
-          ask_node(*body, consistency::session, last,
-                   [admission](log_index) { admission->has_stalled = admission->lags = false; });
-      });
+  ask_node(*at.body, consistency::linearizable, {},
+           [=, weak = std::weak_ptr{at.body}](log_index last) {
+             if (const auto body = weak.lock())
+               ask_node(*body, consistency::session, last, [admission](log_index) {
+                 admission->tell_fitness(&host_fitness::on_caught_up);
+               });
+           });
 }
 
 /// Calls `join` unless the host would misread the data of a kind.
 inline void check_types(const std::shared_ptr<const host_plan>& plan, interval deadline,
                         const lease_link& own, const std::function<void()>& join) {
-  own.call<mailboxes>(mail::read_layouts{}, deadline,
-                      [=](const expected<answered<mail::read_layouts::reply>>& got) {
-                        if (!got && !lacks_layouts(got.error().code)) {
-                          plan->admission->on_join(got.error());
+  own.call<mailboxes>(
+      mail::read_layouts{}, deadline,
+      [=](const expected<answered<mail::read_layouts::reply>>& got) {
+        if (!got) {
+          plan->admission->on_join(got.error());
+          return own.take_result(tl::unexpected{got.error()});
+        }
+        for (const auto& one : plan->terms.types)
+          if (const auto good
+              = one.check_initial(got->value.recorded)
+                    .and_then([&] { return one.check(got->value.recorded); })
+                    .and_then([&](const auto&) { return one.check_clocks(got->value.recorded); });
+              !good) {
+            plan->admission->on_join({errc::rejected, good.error().detail});
+            return own.take_result(fail(errc::rejected, good.error().detail));
+          }
+        join();
+      });
+}
+
+/// Shows a remark in the status of the node, until the result is destroyed.
+[[nodiscard]] inline std::shared_ptr<const void> remark_on_wait(const host_plan& plan) {
+  const auto* key = plan.admission.get();
+  const auto text = std::string{cause_text::host_waits}
+                    + ", because the cluster uses a version of mailboxes below 5: update all "
+                      "nodes, and run nodectl finish-update";
+  plan.warn(text);
+  plan.source.body->note_host(key, {text}, plan.terms.has_one_version);
+  return {key, [body = std::weak_ptr{plan.source.body},
+                both = plan.terms.has_one_version](const void* host) {
+            if (const auto node = body.lock())
+              node->note_host(host, {}, both);
+          }};
+}
+
+/// Calls `check_types` if the cluster has a version of `mailboxes` that this host serves.
+inline void check_cluster(const std::shared_ptr<const host_plan>& plan, interval deadline,
+                          const lease_link& own, const std::function<void()>& join) {
+  own.call<mailboxes>(host_protocol::version_probe(), deadline,
+                      [=](const expected<answered<host_protocol::take::reply>>& got) {
+                        if (got && host_protocol::is_hosted(got->value))
+                          return check_types(plan, deadline, own, join);
+                        plan->admission->on_join(got ? failure{} : got.error());
+                        if (!got)
                           return own.take_result(tl::unexpected{got.error()});
-                        }
-                        for (const auto& one : plan->terms.types)
-                          if (const auto good = got ? one.check(got->value.recorded) : ""; !good) {
-                            plan->admission->on_join({errc::rejected, good.error().detail});
-                            return own.take_result(fail(errc::rejected, good.error().detail));
-                          }
-                        join();
+                        plan->admission->wait([&] { return remark_on_wait(*plan); });
+                        own.take_result(fail(errc::busy, "the host waits for the switch"));
                       });
 }
 
@@ -339,17 +381,13 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
   const bool joins = call.what == lease_call::kind::ask;
   if (joins && plan->stays_idle)
     return own.refuse_call({errc::busy, "this service runs no host"});
-  if (joins && admission->is_unfit)
-    return own.refuse_call({errc::rejected, "this process cannot run actors"});
-  if (joins && admission->has_stalled) {
-    look_for_progress(plan->source, admission, call.deadline);
-    return own.refuse_call({errc::rejected, "the node applies no entries"});
-  }
   const auto take = [=](const expected<answered<fencing_token>>& result) {
     const auto got
         = result.map_error([&](const failure& why) { return with_remedy(why, plan->terms); });
-    if (joins)
+    if (joins) {
       admission->on_join(got ? failure{} : got.error());
+      admission->end_wait();
+    }
     own.take_result(
         got.map([](const auto& one) { return lease_reply{one.value, false, one.receipt.index}; }));
   };
@@ -360,18 +398,22 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
   };
   if (!joins)
     return send();
-  if (admission->lags)
-    look_for_progress(plan->source, admission, std::chrono::milliseconds{250});
-  else if (!admission->has_clogged_pool())
-    return check_types(plan, call.deadline, own, send);
+  const auto terms = admission->to_return();
+  const bool waits = terms.joins == host_fitness::return_terms::later;
+  if (terms.checks_node)
+    look_for_progress(plan->source, admission,
+                      waits ? call.deadline : std::chrono::milliseconds{250});
+  if (waits)
+    return own.refuse_call({errc::rejected, terms.obstacle});
+  if (terms.joins == host_fitness::return_terms::now)
+    return check_cluster(plan, call.deadline, own, send);
   // A passing error makes the host ask again within a second.
-  own.call<mailboxes>(
-      mail::get_usage{}, call.deadline, [=](const expected<answered<mail::usage>>& got) {
-        if (got && got->value.hosts == 0)
-          return check_types(plan, call.deadline, own, send);
-        own.take_result(
-            fail(errc::busy, admission->lags ? "the node lags" : "abandoned handlers fill a pool"));
-      });
+  own.call<mailboxes>(mail::get_usage{}, call.deadline,
+                      [=](const expected<answered<mail::usage>>& got) {
+                        if (got && got->value.hosts == 0)
+                          return check_cluster(plan, call.deadline, own, send);
+                        own.take_result(fail(errc::busy, terms.obstacle));
+                      });
 }
 
 } // namespace detail
@@ -391,7 +433,10 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   terms->contact_limit = from.body().election_timeout();
   terms->threads = std::max<std::size_t>(terms->threads, std::thread::hardware_concurrency());
   const auto warn = host_log(options.log, from.body());
-  terms->types = types_of(kinds, terms->version, from.body().accepts_types(), warn);
+  auto types = types_of(kinds, terms->version, from.body().accepts_types(), warn);
+  if (!types)
+    return tl::unexpected{std::move(types.error())};
+  terms->types = std::move(*types);
   const auto plan
       = std::make_shared<const host_plan>(host_plan{{from.body().shared_from_this(), from.route()},
                                                     serve_kinds(system, kinds, true, warn),

@@ -30,6 +30,20 @@
 
 namespace understudy::structures {
 
+struct request_options {
+  /// Time after which the request is withdrawn, if it has certainly not begun. The handler then
+  /// gets `timed_out`. A request that is the first of its mailbox may have begun, unless its name
+  /// has been paused ever since.
+  interval limit = duration_max;
+  /// The effect of the request may stay, even if the handler then refuses, or skips the request in
+  /// a further attempt.
+  bool may_stay = false;
+};
+
+struct submit_options {
+  bool may_be_unmet = false; ///< the result commits even if a bound or a condition is not met
+};
+
 namespace detail {
 
 /// A `Value` converts to the reply of `M`, which may change the number. CAF does that silently.
@@ -37,11 +51,11 @@ template <class M, class Value>
 concept may_narrow = std::is_arithmetic_v<Value> && std::is_arithmetic_v<mail::reply_of<M>>
                      && !std::same_as<Value, mail::reply_of<M>>;
 
-/// Converts a handler's result to the reply of `M`, and lets the test bench report a loss.
+/// Converts a handler's result to the reply of `M`, and reports a loss.
 template <class M, class Value>
 [[nodiscard]] mail::reply_of<M> narrow_reply(Value value, serving_state& own) {
   const auto narrowed = static_cast<mail::reply_of<M>>(value);
-  if (own.link->refuses_narrowing
+  if (own.current.has_journal
       && std::islessgreater(static_cast<long double>(value), static_cast<long double>(narrowed)))
     own.current.mistake = "the reply to " + understudy::detail::readable_name(typeid(M))
                           + " was narrowed from " + std::to_string(value) + " to "
@@ -63,11 +77,32 @@ template <class Handler> struct blocking_handler {
 template <class Handler> inline constexpr bool is_blocking = false;
 template <class Handler> inline constexpr bool is_blocking<blocking_handler<Handler>> = true;
 
+/// Lets `refusal_in_handler` hold while a handler runs. The other CAF messages of its actor never
+/// run again, so they need no keys, unless they may continue a promise.
+class key_demand {
+public:
+  key_demand(serving_state& own, bool may_stay_open) : link_{*own.link}, stays_{may_stay_open} {
+    link_.needs_keys.store(own.current.has_journal, std::memory_order_relaxed);
+  }
+  key_demand(const key_demand&) = delete;
+  key_demand& operator=(const key_demand&) = delete;
+  ~key_demand() {
+    if (!stays_)
+      link_.needs_keys.store(false, std::memory_order_relaxed);
+  }
+
+private:
+  host_link& link_;
+  bool stays_;
+};
+
 /// Calls the handler of `M`, and turns `refuse` into an error.
 template <class M, class Handler>
 [[nodiscard]] caf::result<mail::reply_of<M>> call_handler(Handler& handler, M& what,
-                                                          [[maybe_unused]] serving_state& own) {
+                                                          serving_state& own) {
   using result_type = std::decay_t<std::invoke_result_t<Handler&, M&>>;
+  const key_demand demand{own, !std::is_convertible_v<result_type, mail::reply_of<M>>
+                                   && !std::is_void_v<result_type>};
   try {
     if constexpr (std::is_void_v<result_type>) {
       handler(what);
@@ -78,7 +113,9 @@ template <class M, class Handler>
       return handler(what);
     }
   } catch (const refusal& refused) {
-    return as_caf_error({errc::rejected, refused.what()});
+    failure why{errc::rejected, refused.what()};
+    understudy::detail::take_code(why);
+    return as_caf_error(why);
   }
 }
 
@@ -231,25 +268,28 @@ public:
     return own_->value;
   }
 
-  /// Sends a message after `delay`, also to this name. Without an open message, it ends the actor.
+  /// Sends a message after `delay`, also to this name. If its handler refuses it, it is set aside.
+  /// An empty name refuses the open message. Without an open message, the call ends the actor.
   template <actor_kind To = K, class M>
   void send(std::string_view to, const M& what, any_interval delay = {}) const {
-    if (auto* effects = own_->effects_of("send"))
-      effects->letters.push_back(letter<To>(to, what, detail::valid_delay(delay)));
+    own_->send(letter<To>(to, what, detail::valid_delay(delay)));
   }
 
   /// Waits for the reply of another name. Only a blocking handler can wait. It makes up to 1,000
-  /// requests, which need version 5 of `mailboxes`.
+  /// requests.
   ///
-  /// The effect of the request stays even if this handler fails. A further attempt gets the same
-  /// reply without a second run, but repeats a refused request. After `outcome_unknown` or
-  /// `sequence_reused`, the result of this attempt is discarded. Any other error means no effect.
+  /// A further attempt gets the same replies, refusals and results of `query`, up to the last
+  /// request with an effect. The message is set aside if its handler skips such a request, or
+  /// refuses after it. After `outcome_unknown` or `sequence_reused`, the result of this attempt is
+  /// discarded. Any other error means no effect.
   template <actor_kind To = K, class M>
-  [[nodiscard]] expected<mail::reply_of<M>> request(std::string_view to, const M& what) const {
+  [[nodiscard]] expected<mail::reply_of<M>> request(std::string_view to, const M& what,
+                                                    const request_options& how = {}) const {
     auto& own = waiting();
     const auto encode = [&](const M& one) { return detail::try_letter<To>(to, one); };
     const auto body = detail::request_in_handler(own, own.in_version(what, false, encode),
-                                                 understudy::detail::outline_of_kind<To>);
+                                                 understudy::detail::outline_of_kind<To>,
+                                                 {.may_stay = how.may_stay, .limit = how.limit});
     auto got = detail::read_answer<mail::reply_of<M>>(body);
     if (body && !got)
       own.decide(mail::ending::crashed, mail::address_of<To>(to) + ": " + got.error().detail);
@@ -282,10 +322,13 @@ public:
   ///
   /// A handler submits up to 100 commands, and gets no replies. If one is refused, none takes
   /// effect, and the attempt has failed. So all but the last need members with a cheap `freeze`.
-  /// One command needs version 3 of `mailboxes`, and several need version 4.
-  template <class To = void, class Command> void submit(const Command& what) const {
+  /// If a structure finds a bound or a condition unmet, none takes effect either, and the open
+  /// message is refused.
+  template <class To = void, class Command>
+  void submit(const Command& what, const submit_options& how = {}) const {
     own_->submit(own_->in_version(what, true, detail::submission_of<To, Command>),
-                 detail::can_be_undone<To, Command>() ? nullptr : &typeid(Command));
+                 detail::can_be_undone<To, Command>() ? nullptr : &typeid(Command),
+                 detail::has_condition<Command>() && !how.may_be_unmet);
   }
 
   /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key
@@ -297,14 +340,14 @@ public:
 
   /// Works like `set_timer`, but sends the message after `first`, and then in each `period` of log
   /// time. The timer skips the ticks that it has missed, and continues after a failed tick. A
-  /// period is at least 1 ms. It needs version 5 of `mailboxes`.
+  /// period is above 0, and counts as at least 1 ms. A timer that already runs with this message
+  /// and this period keeps its rhythm, unless you cancel it first.
   template <class M>
   void set_periodic_timer(std::string_view key, const M& what, any_interval period,
                           any_interval first) const {
-    set_timer(key, what, first);
-    if (auto* effects = own_->effects_of("set_periodic_timer"))
-      effects->timers.push_back(
-          {std::string{key}, {}, std::max(detail::valid_delay(period), mail::period_min)});
+    own_->set_periodic_timer(
+        {std::string{key}, letter<K>(name(), what, {}).body, detail::valid_delay(first)},
+        detail::valid_delay(period));
   }
 
   /// Sends the first tick after one period.
@@ -347,6 +390,10 @@ public:
   /// Returns 1, plus the failed attempts and the calls of `retry_later` for the open message.
   [[nodiscard]] std::uint64_t tries() const { return own_->current.tries; }
 
+  /// Returns the name that `admin_options::authorize` has given the caller of the open message. It
+  /// is empty for any other message, such as one from an actor or a timer.
+  [[nodiscard]] std::string caller() const { return own_->current.caller; }
+
   [[nodiscard]] std::string_view name() const { return mail::name_in(own_->link->name); }
 
   /// Returns the id of the open message, or 0. All its attempts have this id, and no other message
@@ -357,19 +404,27 @@ public:
   /// at most 37 characters. All its attempts have this key, and no other message of any cluster.
   ///
   /// A message that was accepted before version 4 of `mailboxes` has its decimal id as its key.
+  /// For a handler that has asked for the message, this call counts as an effect. So do `token` and
+  /// `is_held`.
   [[nodiscard]] std::string message_key() const {
+    own_->link->acts_outside = true;
     return mail::key_of(own_->current.salt, own_->current.id);
   }
 
   /// Returns a number that rises whenever the name moves, for resources that refuse a lower token.
-  [[nodiscard]] fencing_token token() const { return own_->link->token; }
+  [[nodiscard]] fencing_token token() const {
+    own_->link->acts_outside = true;
+    return own_->link->token;
+  }
 
   /// Returns false if another actor may serve this name, while no clock is over 5 % fast or slow.
-  /// After a false alarm it can be true in two actors: see `host_options::keeps_lease`.
   ///
-  /// It is also false while the previous host is only silent, and may still run. The attempt that
+  /// It is also false while a silent or refusing host may still run the name. The attempt that
   /// has seen this is discarded without a failure, and runs once more when that doubt ends.
-  [[nodiscard]] bool is_held() const { return own_->link->is_sole(); }
+  [[nodiscard]] bool is_held() const {
+    own_->link->acts_outside = true;
+    return own_->link->is_sole();
+  }
 
   /// Returns the version of the kinds that is in use. With `service_version`, the host resets
   /// the fields of later versions. Otherwise set none of them.
@@ -385,6 +440,7 @@ private:
 
   template <class To, class M>
   [[nodiscard]] mail::letter letter(std::string_view to, const M& what, interval delay) const {
+    wire::detail::check_whole(what);
     return own_->in_version(what, false,
                             [&](const M& one) { return letter_to<To>(to, one, delay); });
   }

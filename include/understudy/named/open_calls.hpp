@@ -4,8 +4,11 @@
 /// \file
 /// Tracks the calls for which the handlers of one named actor wait.
 
+#include <understudy/api/member_route.hpp>
 #include <understudy/core/letter_port.hpp>
+#include <understudy/core/request_body.hpp>
 #include <understudy/named/blocking_pool.hpp>
+#include <understudy/named/calls/attempt_journal.hpp>
 #include <understudy/named/host_link.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
@@ -36,10 +39,10 @@ public:
 
   virtual ~call_port() = default;
 
-  /// Returns true if the name runs at this host.
-  [[nodiscard]] virtual bool serves(const mail::address&) const { return true; }
+  /// Returns the member with the `mailboxes` of this host.
+  [[nodiscard]] virtual understudy::detail::member_route route() const = 0;
 
-  virtual call_result request(mail::letter what, mail::asker by,
+  virtual call_result request(mail::letter what, mail::inner_origin by,
                               const understudy::detail::kind_outline& types, const patience& how)
       = 0;
   virtual call_result query_name(understudy::detail::name_query what, const patience& how) = 0;
@@ -67,14 +70,16 @@ public:
   }
 
   /// Call it in the thread of the handler.
-  [[nodiscard]] wait begin_wait(const host_link& of, const mail::letter& what, bool is_of_host) {
+  [[nodiscard]] wait begin_wait(host_link& of, const mail::letter& what) {
     const auto parts = wire::split_request(what.body.data.view());
-    const bool needs_pool = is_of_host && mail::kind_in(what.to) == mail::kind_in(of.name) && parts
-                            && of.is_blocking(parts->tag);
+    const bool needs_pool
+        = mail::kind_in(what.to) == mail::kind_in(of.name) && parts && of.is_blocking(parts->tag);
     std::unique_lock lock{mutex_};
     const auto entry = awaited_.emplace(awaited_.end(), of.message.load(), what.to);
     const auto place = needs_pool ? place_ : std::weak_ptr<blocking_pool::place>{};
     lock.unlock();
+    if (of.is_trial)
+      of.report_step(handler_step::waits);
     const auto end = [own = shared_from_this(), entry, place](const void*) {
       if (const auto in_use = place.lock())
         in_use->end_wait();

@@ -15,7 +15,9 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/service_name.hpp>
+#include <understudy/named/calls/attempt_journal.hpp>
 #include <understudy/named/host_link.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
@@ -56,11 +58,15 @@ struct open_message {
   interval age{0};
   std::uint64_t tries = 0;
   bool is_on_trial = false; ///< until its handler has returned
+  bool has_journal = false; ///< the rules of version 6 of `mailboxes` hold
+  log_index read_at = {};   ///< as in `mail::timed_work`
   std::string mistake = {}; ///< the reason to set the message aside
   submissions submitted = {};
   std::stop_token stop = {};             ///< of a blocking handler
   std::vector<mail::address> asked = {}; ///< the target of each request
+  attempt_journal journal = {};
   std::optional<decided_end> decided = {};
+  std::string caller = {};
 };
 
 /// A blocking handler with its message.
@@ -86,9 +92,16 @@ public:
   void begin(const mail::timed_work& what) {
     report_stray_change();
     link->clock.enter(self->clock().now());
-    current = {what.id, what.salt, what.age, what.failures + what.deferrals + 1, what.is_suspect};
+    current = {what.id,         what.salt,        what.age,    what.failures + what.deferrals + 1,
+               what.is_suspect, what.format >= 6, what.read_at};
+    current.caller = what.caller;
     effects = mail::timed_result{{what.of}};
+    if (current.has_journal)
+      effects->again = mail::retry_terms::of_run(link->number.value);
+    link->needs_keys.store(false, std::memory_order_relaxed);
+    link->acts_outside.store(false, std::memory_order_relaxed);
     link->message = what.id.value;
+    link->is_trial.store(what.is_suspect, std::memory_order_relaxed);
     deliver(what.body);
   }
 
@@ -126,7 +139,30 @@ public:
     }
   }
 
-  void submit(expected<bytes> command, const std::type_info* lasting) {
+  /// An earlier cancellation stays, because it lets the rhythm begin anew.
+  void set_periodic_timer(const mail::timer_change& what, interval period) {
+    auto* all = effects_of("set_periodic_timer");
+    if (!all)
+      return;
+    if (period <= interval{0} && current.has_journal)
+      current.mistake = "the period of the timer '" + what.key + "' must be above 0";
+    std::erase_if(all->timers, [&](const auto& one) {
+      return one.key == what.key && (one.body || one.is_period() || !current.has_journal);
+    });
+    all->timers.push_back(what);
+    all->timers.push_back({what.key, {}, std::max(period, mail::period_min)});
+  }
+
+  void send(mail::letter what) {
+    if (current.has_journal && mail::lacks_name(what.to))
+      decide(mail::ending::refused, mail::empty_name_text(what.to));
+    if (auto* all = effects_of("send"))
+      all->letters.push_back(std::move(what));
+  }
+
+  void submit(expected<bytes> command, const std::type_info* lasting, bool must_be_met) {
+    if (must_be_met && current.has_journal)
+      command = command.map(understudy::detail::command_group::with_condition);
     if (effects_of("submit"))
       current.submitted.add(std::move(command), lasting);
   }
@@ -166,6 +202,8 @@ public:
     if (!joined)
       return end_with(mail::ending::crashed, command_refusal(joined.error().detail));
     effects->command = std::move(*joined);
+    if (link->acts_outside)
+      effects->again.note_outside_effect();
     if (effects->erases)
       start(std::nullopt);
     else if (auto now = save(); now.data != stored_.data)
@@ -193,7 +231,10 @@ public:
 #endif
         why == caf::sec::request_receiver_down || why == caf::sec::unexpected_message
         || why == caf::sec::unexpected_response;
-    end_with(is_fault ? mail::ending::crashed : mail::ending::refused, reason_of(why));
+    if (is_fault)
+      return end_with(mail::ending::crashed, reason_of(why));
+    end_with(mail::ending::refused,
+             understudy::detail::with_code(reason_of(why), as_failure(why).application_code));
   }
 
   caf::event_based_actor* self = nullptr;
@@ -297,8 +338,11 @@ private:
       else
         std::move(open).then(
             [this](const mail::reply_of<M>& got) {
-              succeed(
-                  in_version(got, true, [](const auto& one) { return wire::encode_layered(one); }));
+              // An old caller must see no layer that is not in use: see wire/partial_types.hpp.
+              const auto used = fields_in_use(true);
+              const wire::field_versions versions{used < link->resets.until ? used : UINT32_MAX};
+              succeed(in_version(
+                  got, true, [&](const auto& one) { return wire::encode_layered(one, versions); }));
             },
             failed);
       return expected<void>{};

@@ -89,6 +89,9 @@ template <class K, class Shared, class... Ms>
 }
 
 template <class K> [[nodiscard]] kind_options options_of() {
+  static_assert(
+      requires { K::hosting(); } || !requires(K state) { kind_options{state.hosting()}; },
+      "hosting() must be static");
   if constexpr (requires { K::hosting(); })
     return K::hosting();
   else

@@ -17,6 +17,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/protocol/connection_options.hpp>
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/frame_kind.hpp>
@@ -93,11 +94,8 @@ public:
       begin_messages(out);
   }
 
-  /// Refuses the starts of the peer, and closes the connection. An older peer gets a verdict in
-  /// place of an objection.
+  /// Refuses the starts of the peer, and closes the connection.
   void refuse(const failure& why, refusal_force force = refusal_force::verdict) {
-    if (!introduction_.peer_knows(frame_kind::start_objection))
-      force = refusal_force::verdict;
     if (!ended_)
       queue_.push(encode_verdict(why, force));
     close(why);
@@ -117,8 +115,6 @@ public:
   bool send(frame what) {
     if (ended_ || version() < version_of(what.kind))
       return false;
-    if (version() < protocol_newest)
-      what = for_version(version(), std::move(what));
     if (what.kind == frame_kind_of<understudy::answers>
         && what.body.size() > options_.body_bytes_max)
       what = unless_hopeless(std::move(what));
@@ -155,7 +151,7 @@ public:
   void close(const std::string& why) {
     if (ended_)
       return;
-    queue_.push({frame_kind::goodbye, bytes{std::string_view{why}.substr(0, reason_bytes_max)}});
+    queue_.push({frame_kind::goodbye, bytes{understudy::detail::cut_text(why, reason_bytes_max)}});
     says_goodbye_ = true;
   }
 
@@ -198,7 +194,9 @@ private:
     // The first frame must be a hello, so `introduce` rejects a goodbye there.
     if (what.kind == frame_kind::goodbye && introduction_.has_met()) {
       ended_ = true;
-      out.end = failure{errc::stopped, std::string{what.body.text().substr(0, reason_bytes_max)}};
+      // An acceptor says goodbye in place of its proof if it refuses this side's key.
+      out.end = failure{introduction_.has_proved() ? errc::stopped : errc::not_trusted,
+                        std::string{what.body.text().substr(0, reason_bytes_max)}};
       return;
     }
     if (what.kind == frame_kind::start_objection)

@@ -24,7 +24,8 @@ struct trust_options {
   std::string cluster_name = {};
   std::string service = {}; ///< the name that both peers must send; empty: any
   std::optional<security::cluster_key> second_key
-      = {}; ///< an opener may prove it in place of `key`
+      = {};                            ///< an opener may prove it in place of `key`
+  std::vector<std::string> kinds = {}; ///< if both peers have some, they must share one
 };
 
 /// Limits of a connection.

@@ -65,21 +65,8 @@ inline constexpr auto message_indexes = index_messages();
 /// Returns the first protocol version that has `kind`. Sending it on a connection of an older
 /// version is a protocol error.
 [[nodiscard]] constexpr std::uint32_t version_of(frame_kind kind) {
-  if (const auto index = message_index(kind))
-    return message_table[*index].since;
-  switch (kind) {
-  case frame_kind::start_objection:
-  case frame_kind::outlived_starts:
-    return 6;
-  case frame_kind::start_report:
-  case frame_kind::start_verdict:
-  case frame_kind::peer_news:
-    return 4;
-  case frame_kind::service:
-    return 3;
-  default:
-    return 1;
-  }
+  const auto index = message_index(kind);
+  return index ? message_table[*index].since : version_min;
 }
 
 } // namespace understudy::protocol

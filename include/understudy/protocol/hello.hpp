@@ -89,6 +89,16 @@ namespace detail {
   return std::to_string(h.protocol_min) + " to " + std::to_string(h.protocol_max);
 }
 
+[[nodiscard]] inline failure no_common_version(const hello& own, const hello& theirs) {
+  return {errc::version_unsupported,
+          "the peer supports protocol versions " + range_of(theirs) + ", but this process "
+              + range_of(own)
+              + (theirs.protocol_max < own.protocol_min
+                     ? std::string{": first update the peer to understudy "}
+                           + release_of_oldest_protocol
+                     : ": update this process, and skip no release of understudy")};
+}
+
 } // namespace detail
 
 /// Fails with `cluster_mismatch` if the peers belong to different clusters (B14, I10).
@@ -105,7 +115,6 @@ namespace detail {
 /// | error | cause |
 /// | --- | --- |
 /// | `version_unsupported` | no version is supported by both; the text has both ranges |
-/// | `cluster_mismatch` | the clusters differ; versions 3 and later check this after the service |
 /// | `duplicate_id` | the peer is this process itself, or uses its id (T6) |
 ///
 /// A node that `has_starts` continues with a peer that may run on a copy of its directory. Their
@@ -114,14 +123,9 @@ namespace detail {
                                                    bool has_starts = false) {
   const auto newest = std::min(own.protocol_max, theirs.protocol_max);
   if (newest < std::max(own.protocol_min, theirs.protocol_min))
-    return fail(errc::version_unsupported, "the peer supports versions " + detail::range_of(theirs)
-                                               + " of the protocol, but this process "
-                                               + detail::range_of(own) + ": update the older one");
-  if (newest < version_of(frame_kind::service))
-    if (auto same = check_cluster(own.cluster, theirs.cluster); !same)
-      return tl::unexpected<failure>{std::move(same.error())};
-  const bool may_be_copy = has_starts && newest >= version_of(frame_kind::start_report)
-                           && theirs.role == peer_role::node && theirs.start == own.start;
+    return tl::unexpected{detail::no_common_version(own, theirs)};
+  const bool may_be_copy
+      = has_starts && theirs.role == peer_role::node && theirs.start == own.start;
   if (own.id == theirs.id && !may_be_copy)
     return fail(errc::duplicate_id, "the peer has the same id as this process");
   return newest;

@@ -5,7 +5,7 @@
 /// Identifies both peers of a connection, and authenticates them if configured.
 ///
 /// Both peers send a hello at once. If they have the cluster's key, the opener of the connection
-/// proves it first. From version 3 of the protocol on each peer then sends the name of its service:
+/// proves it first. Each peer then sends the name of its service:
 ///
 /// \code
 /// opener    hello ──►            ◄── hello            acceptor
@@ -13,7 +13,7 @@
 ///                                ◄── proof, service
 /// \endcode
 ///
-/// From version 4 on, two nodes then send a `start_report` and wait for a verdict on it. The driver
+/// Two nodes then send a `start_report` and wait for a verdict on it. The driver
 /// makes the verdict, because it knows the earlier starts of the peer (peer_register.hpp).
 ///
 /// A proof is HMAC-SHA256(key, sender's side, sender's hello, receiver's hello). Both hellos
@@ -30,6 +30,7 @@
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/service_name.hpp>
 #include <understudy/protocol/connection_options.hpp>
@@ -73,6 +74,24 @@ namespace detail {
       || std::ranges::any_of(name, is_control))
     return fail(errc::undecodable, "the peer has not sent the name of its service");
   return name;
+}
+
+/// Returns four bytes for each kind, which follow the service and a zero byte in its frame. Returns
+/// none if the frame would become too large.
+[[nodiscard]] inline std::string digests_of(const std::vector<std::string>& kinds) {
+  constexpr std::size_t kinds_max = 60;
+  std::string all;
+  for (const auto& one : kinds)
+    all += wire::encode(static_cast<std::uint32_t>(digest_of(bytes{one}.view()))).text();
+  return kinds.size() <= kinds_max ? all : "";
+}
+
+[[nodiscard]] inline bool share_a_kind(std::string_view own, std::string_view theirs) {
+  for (std::size_t i = 0; i < own.size(); i += 4)
+    for (std::size_t j = 0; j < theirs.size(); j += 4)
+      if (own.substr(i, 4) == theirs.substr(j, 4))
+        return true;
+  return own.empty() || theirs.empty();
 }
 
 /// Returns true if a certificate for `names` is valid for a node called `name`.
@@ -158,9 +177,6 @@ public:
     return *theirs_;
   }
 
-  /// Returns true if the peer's hello has a protocol version with frames of this kind.
-  [[nodiscard]] bool peer_knows(frame_kind kind) const { return version_ >= version_of(kind); }
-
   /// Returns the protocol version of the connection; 0 until the peer is identified.
   [[nodiscard]] std::uint32_t version() const { return is_complete() ? version_ : 0; }
 
@@ -186,14 +202,10 @@ private:
     version_ = *version;
     their_body_ = first.body;
     theirs_ = std::move(*theirs);
-    awaits_ = own_.keyed ? step::proof : after_proof();
+    awaits_ = own_.keyed ? step::proof : step::service;
     if (own_.keyed && side_ == security::side::acceptor)
       return std::vector<frame>{};
     return present();
-  }
-
-  [[nodiscard]] step after_proof() const {
-    return version_ < version_of(frame_kind::service) ? step::nothing : step::service;
   }
 
   [[nodiscard]] expected<void> check_certificate(const hello& theirs) const {
@@ -220,6 +232,16 @@ private:
     if (!right)
       return tl::unexpected<failure>{right.error()};
     const bool is_right = security::is_same(*right, what.body.view());
+    const auto is_proved = [&](const security::cluster_key& key) {
+      const auto proof
+          = detail::proof_of(key, security::opposite(side_), their_body_, own_frame_.body);
+      return proof && security::is_same(*proof, what.body.view());
+    };
+    if (!is_right && !(trust_.second_key && is_proved(*trust_.second_key))
+        && std::ranges::any_of(trust_.key->with_any_line_ends(), is_proved))
+      return fail(errc::not_trusted,
+                  "the cluster keys differ only in their line ends, such as CRLF and LF, but each "
+                  "byte counts: copy the file unchanged");
     if (!is_right && trust_.second_key && side_ == security::side::acceptor) {
       trust_.key = std::exchange(trust_.second_key, std::nullopt);
       return check_proof(what);
@@ -227,26 +249,37 @@ private:
     if (!is_right)
       return fail(errc::not_trusted,
                   "the peer has a different cluster key: give both the same key");
-    awaits_ = after_proof();
+    awaits_ = step::service;
     if (side_ == security::side::opener)
       return std::vector<frame>{};
     return present();
   }
 
   expected<std::vector<frame>> check_service(const frame& what) {
-    const auto theirs = detail::decode_service(what);
+    const auto text = what.body.text();
+    const auto end = sends_kinds() ? std::min(text.find('\0'), text.size()) : text.size();
+    const auto theirs = detail::decode_service({what.kind, what.body.part(0, end)});
     if (!theirs)
       return tl::unexpected<failure>{theirs.error()};
     if (!theirs->empty() && !trust_.service.empty() && *theirs != trust_.service)
       return fail(errc::service_mismatch, "the peer belongs to the service '" + *theirs
                                               + "', and this process to '" + trust_.service + "'");
+    if (!detail::share_a_kind(detail::digests_of(trust_.kinds),
+                              text.substr(std::min(end + 1, text.size()))))
+      return fail(errc::service_mismatch,
+                  "the peer belongs to another service, because it has none of the kinds of this "
+                  "process, such as "
+                      + trust_.kinds.front());
     awaits_ = compares_starts() ? step::starts : step::nothing;
     return std::vector<frame>{};
   }
 
+  [[nodiscard]] bool sends_kinds() const {
+    return compares_starts() && version_ >= understudy::detail::introduced_kinds_since;
+  }
+
   [[nodiscard]] bool compares_starts() const {
-    return version_ >= version_of(frame_kind::start_report) && own_.role == peer_role::node
-           && theirs_->role == peer_role::node;
+    return own_.role == peer_role::node && theirs_->role == peer_role::node;
   }
 
   expected<std::vector<frame>> take_starts(const frame& what) {
@@ -276,8 +309,9 @@ private:
         return tl::unexpected<failure>{made.error()};
       all.push_back({frame_kind::proof, bytes{std::span<const std::byte>{*made}}});
     }
-    if (after_proof() == step::service)
-      all.push_back({frame_kind::service, bytes{std::string_view{trust_.service}}});
+    const auto kinds = sends_kinds() ? detail::digests_of(trust_.kinds) : "";
+    all.push_back(
+        {frame_kind::service, bytes{trust_.service + (kinds.empty() ? "" : '\0' + kinds)}});
     if (compares_starts())
       all.push_back(encode(starts_));
     return all;

@@ -8,12 +8,10 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_name.hpp>
 #include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/frame_kind.hpp>
 #include <understudy/protocol/hello.hpp>
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,14 +23,8 @@ namespace understudy::protocol {
 struct known_member {
   std::string name = {};
   std::optional<endpoint> where = {}; ///< none: no connection can be made to it
-  std::uint32_t protocol_version = 1; ///< the newest version that its build supports
   bool is_listener = false;           ///< it neither votes nor is the temporary listener
 };
-
-/// Returns true if both peers send the names of their services.
-[[nodiscard]] inline bool compare_services(const hello& own, const hello& theirs) {
-  return std::min(own.protocol_max, theirs.protocol_max) >= version_of(frame_kind::service);
-}
 
 /// The members of the node's own cluster. Not thread-safe: part of a switchboard.
 class known_roster {
@@ -41,9 +33,6 @@ public:
     members_ = std::move(members);
     has_followers_
         = std::ranges::count_if(members_, [](const auto& m) { return !m.second.is_listener; }) > 2;
-    has_old_builds_ = std::ranges::any_of(members_, [](const auto& m) {
-      return m.second.protocol_version < version_of(frame_kind::service);
-    });
   }
 
   /// Returns the member `who`; null if the roster does not have it.
@@ -79,25 +68,17 @@ public:
   ///
   /// A peer that introduces itself as a member receives what is sent to that member. So it must be
   /// a node, and have the member's name: its certificate is checked against the name.
-  ///
-  /// A node of an older build does not send the name of its service, and could run any. It is
-  /// admitted only while the roster has members of such builds.
   [[nodiscard]] expected<void> check(const hello& theirs, const hello& own) const {
-    const auto good = check_member(theirs, own);
+    const auto good = check_member(theirs);
     return good ? check_cluster(own.cluster, theirs.cluster) : good;
   }
 
 private:
-  [[nodiscard]] expected<void> check_member(const hello& theirs, const hello& own) const {
-    const bool is_node = theirs.role == peer_role::node;
+  [[nodiscard]] expected<void> check_member(const hello& theirs) const {
     const auto* known = find(theirs.id);
-    if (!known) {
-      if (!is_node || members_.empty() || has_old_builds_ || compare_services(own, theirs))
-        return {};
-      return fail(errc::version_unsupported,
-                  "node " + theirs.name + " does not send the name of its service: update it");
-    }
-    if (!is_node)
+    if (!known)
+      return {};
+    if (theirs.role != peer_role::node)
       return fail(errc::not_trusted,
                   "the peer has the id of the member " + known->name + ", but is not a node");
     if (known->name != theirs.name)
@@ -108,7 +89,6 @@ private:
 
   std::map<member_id, known_member> members_;
   bool has_followers_ = false;
-  bool has_old_builds_ = false; ///< a member does not send the name of its service
 };
 
 } // namespace understudy::protocol

@@ -21,8 +21,9 @@ struct line {
   instant since;                  ///< start of the handshake, or its end if `peer` is set
   member_id peer = {};
   bool listens = true;
-  bool is_probe = false;                   ///< see `dial_plan::probe`
-  bool is_for_node = false;                ///< too few files are left for a client
+  bool is_probe = false;      ///< see `dial_plan::probe`
+  bool is_for_node = false;   ///< too few files are left for a client
+  bool is_for_client = false; ///< the peer may belong to another user, and proves no key
   std::optional<start_report> starts = {}; ///< of the peer, if both peers compare them
   peer_register::reader told = {};         ///< tracks the records that were sent to the peer
 };

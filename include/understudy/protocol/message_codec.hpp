@@ -13,7 +13,6 @@
 #include <understudy/wire/codec.hpp>
 
 #include <array>
-#include <cstdint>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -45,10 +44,6 @@ template <class... Ms> consteval auto decoders_of(type_list<Ms...>) {
   return std::array{&decode_as<Ms>...};
 }
 
-template <class... Ms> consteval auto tail_versions_of(type_list<Ms...>) {
-  return std::array{tail_since<Ms>...};
-}
-
 } // namespace detail
 
 [[nodiscard]] inline frame encode(const peer_message& what) {
@@ -64,15 +59,6 @@ template <class... Ms> consteval auto tail_versions_of(type_list<Ms...>) {
   if (!read)
     read.error().detail += " (kind " + std::to_string(static_cast<unsigned>(from.kind)) + ")";
   return read;
-}
-
-/// Returns `what` in the form for a peer with the protocol `version`.
-[[nodiscard]] inline frame for_version(std::uint32_t version, frame what) {
-  static constexpr auto since = detail::tail_versions_of(peer_message_types{});
-  if (const auto position = message_index(what.kind); position && version < since[*position])
-    if (const auto read = decode(what))
-      what.body = read->visit([](const auto& m) { return wire::encode(m); });
-  return what;
 }
 
 } // namespace understudy::protocol

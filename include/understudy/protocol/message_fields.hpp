@@ -20,8 +20,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -271,14 +273,55 @@ template <class Archive> void message_field(Archive& archive, member& who) {
 template <class Archive> void message_field(Archive& archive, entry_run& entries) {
   archive(coded_entries{entries});
 }
+
+/// The remarks and the later fields of a report travel as its first decisions, with these tags.
+inline constexpr std::string_view remark_tag = "remark: ";
+inline constexpr std::string_view slots_tag = "slots of named actors: ";
+inline constexpr std::string_view keeps_tag = "keeps the entries after: ";
+inline constexpr std::string_view state_tag = "entry and digest of the state: ";
+
+inline void pack_remarks(member_report& r) {
+  std::vector<reported_decision> first;
+  for (const auto& one : r.remarks)
+    first.push_back({{}, std::string{remark_tag} + one});
+  if (r.named_slots > 0)
+    first.push_back({{}, std::string{slots_tag} + std::to_string(r.named_slots)});
+  if (r.keeps_after.value > 0)
+    first.push_back({{}, std::string{keeps_tag} + std::to_string(r.keeps_after.value)});
+  if (r.state.index.value > 0)
+    first.push_back({{},
+                     std::string{state_tag} + std::to_string(r.state.index.value) + ' '
+                         + std::to_string(r.state.sum)});
+  r.decisions.insert(r.decisions.begin(), first.begin(), first.end());
+}
+
+inline void unpack_remarks(member_report& r) {
+  for (auto& one : std::exchange(r.decisions, {})) {
+    if (one.text.starts_with(remark_tag))
+      r.remarks.push_back(one.text.substr(remark_tag.size()));
+    else if (one.text.starts_with(slots_tag))
+      r.named_slots = std::strtoull(one.text.c_str() + slots_tag.size(), nullptr, 10);
+    else if (one.text.starts_with(keeps_tag))
+      r.keeps_after = {std::strtoull(one.text.c_str() + keeps_tag.size(), nullptr, 10)};
+    else if (char* rest = nullptr; one.text.starts_with(state_tag))
+      r.state = {{std::strtoull(one.text.c_str() + state_tag.size(), &rest, 10)},
+                 std::strtoull(rest, nullptr, 10)};
+    else
+      r.decisions.push_back(std::move(one));
+  }
+}
+
 template <class Archive>
 void message_field(Archive& archive, std::shared_ptr<const member_report>& report) {
   auto r = report ? *report : member_report{};
+  pack_remarks(r);
   closed(archive, r.role, role::leader);
   archive(r.term, r.commit, r.applied, r.problem, r.why_not_voter, r.pages.open, r.pages.admin,
           r.requests, r.commits, r.commit_seconds, r.decisions, r.forecast);
-  if constexpr (Archive::is_loading::value)
+  if constexpr (Archive::is_loading::value) {
+    unpack_remarks(r);
     report = std::make_shared<const member_report>(std::move(r));
+  }
 }
 
 template <class T, class Variant = order> inline constexpr bool is_admin_request = false;

@@ -4,33 +4,18 @@
 /// \file
 /// Encodes the fields that later protocol versions have added to a message.
 ///
-/// Such a field follows the message as its tail, unless it has its default value. A component does
-/// not know the version of its peer, so the connection removes the tail for an older peer.
+/// Such a field follows the message as its tail, unless it has its default value.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/core/protocol_version.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
 #include <concepts>
-#include <cstdint>
 #include <type_traits>
 #include <variant>
 #include <vector>
 
 namespace understudy::protocol::detail {
-
-/// The protocol version that has added the tail of `M`; 0: it has no tail.
-template <class M> inline constexpr std::uint32_t tail_since = 0;
-template <> inline constexpr std::uint32_t tail_since<enter_request> = zones_since;
-template <> inline constexpr std::uint32_t tail_since<founding_report> = zones_since;
-template <> inline constexpr std::uint32_t tail_since<pull_reply> = 7;
-template <> inline constexpr std::uint32_t tail_since<census_reply> = 7;
-template <> inline constexpr std::uint32_t tail_since<presence> = 7;
-template <> inline constexpr std::uint32_t tail_since<order_request> = 7;
-template <> inline constexpr std::uint32_t tail_since<relayed> = 7;
-template <> inline constexpr std::uint32_t tail_since<requests> = 7;
-template <> inline constexpr std::uint32_t tail_since<relayed_requests> = 7;
 
 template <class T> void tail_field(wire::output_archive& to, const T& value) {
   if (value != T{})
@@ -65,6 +50,22 @@ inline void tail_field(wire::input_archive& from, std::vector<request>& batch) {
     throw wire::malformed{"an empty field follows the message"};
 }
 
+/// The tail of a founder has its zone, and then `bootstraps`.
+inline void tail_field(wire::output_archive& to, const founding_report& m) {
+  if (m.bootstraps || !m.self.zone.empty())
+    to(m.self.zone);
+  tail_field(to, m.bootstraps);
+}
+
+inline void tail_field(wire::input_archive& from, founding_report& m) {
+  if (from.left() == 0)
+    return;
+  from(m.self.zone);
+  tail_field(from, m.bootstraps);
+  if (!m.bootstraps && m.self.zone.empty())
+    throw wire::malformed{"an empty field follows the message"};
+}
+
 template <class M, class... Any>
 concept is_one_of = (std::same_as<std::remove_const_t<M>, Any> || ...);
 
@@ -73,11 +74,13 @@ template <class Archive, class M> void serialize_tail(Archive& archive, M& m) {
   if constexpr (is_one_of<M, enter_request>)
     tail_field(archive, m.newcomer.zone);
   else if constexpr (is_one_of<M, founding_report>)
-    tail_field(archive, m.self.zone);
+    tail_field(archive, m);
   else if constexpr (is_one_of<M, pull_reply>)
     tail_field(archive, m.trails);
   else if constexpr (is_one_of<M, census_reply>)
     tail_field(archive, m.applied);
+  else if constexpr (is_one_of<M, digest_report>)
+    tail_field(archive, m.state);
   else if constexpr (is_one_of<M, presence>)
     tail_field(archive, m.unheard);
   else if constexpr (is_one_of<M, pin_member>)

@@ -64,8 +64,7 @@ public:
 
   /// Sets the address that the node's own log has for it. Call this before any connection.
   void was_at(const std::string& address) {
-    if (address != register_.own().address && register_.own().starts.count() > 0
-        && own_.protocol_max >= starts_shown_since)
+    if (address != register_.own().address && register_.own().starts.count() > 0)
       former_ = former_address{endpoint_of(address), options_.dialing.start_patience};
   }
 
@@ -95,13 +94,15 @@ public:
       plan_.want(to, std::move(what), now);
   }
 
-  /// A peer has opened the connection `id`. See `line` for `is_for_node`.
-  void accepted(line_id id, instant now, switchboard_outbox& out, bool is_for_node = false) {
+  /// A peer has opened the connection `id`. See `line` for the two flags.
+  void accepted(line_id id, instant now, switchboard_outbox& out, bool is_for_node = false,
+                bool is_for_client = false) {
     if (lines_.is_full())
       return refuse(id, limit_is_reached, out);
     ++lines_.counters.accepted;
     lines_.add(id, std::nullopt, own_, register_.own(), now, out);
     lines_.at(id).is_for_node = is_for_node;
+    lines_.at(id).is_for_client = is_for_client;
   }
 
   /// Closes the connection `id`, which a peer has just opened.
@@ -236,6 +237,8 @@ private:
     if (is_new_client(*l) && (l->is_for_node || lines_.is_full_for_clients()))
       return turn_away(id, l->is_for_node ? files_are_short : limit_is_reached, out);
     lines_.touch(id);
+    if (l->is_for_client && l->end.has_met() && l->end.theirs().role != peer_role::client)
+      return refuse_other_user(id, *l, now, out);
     if (came.said.starts && l->end.theirs().id == own_.id && came.said.starts == register_.own())
       return end(id, *l, {errc::duplicate_id, "the peer is this process"}, now, out);
     if (came.said.starts && !came.said.end)
@@ -247,7 +250,7 @@ private:
     if (l->peer && register_.is_void(l->peer))
       return refuse_starts(id, copied_directory_of(l->peer), refusal_force::verdict, now, out);
     for (auto& m : came.said.messages) {
-      if (l->starts) // with an older protocol, the start of the sender is unknown
+      if (l->starts) // a client shows no starts
         register_.note(l->peer, m);
       out.messages.push_back({l->peer, std::move(m)});
     }
@@ -270,8 +273,7 @@ private:
       return false;
     }
     if (const auto good = roster_.check(theirs, own_); !good) {
-      if (good.error().code == errc::cluster_mismatch && theirs.role == peer_role::node
-          && compare_services(own_, theirs))
+      if (good.error().code == errc::cluster_mismatch && theirs.role == peer_role::node)
         out.clusters.push_back({theirs.cluster, l.dialed ? to_address(*l.dialed) : std::string{}});
       l.end.close(good.error());
       end(id, l, good.error(), now, out);
@@ -472,6 +474,15 @@ private:
     close(id, l, now, out);
   }
 
+  void refuse_other_user(line_id id, line& l, instant now, switchboard_outbox& out) {
+    const failure why{errc::not_trusted,
+                      "without a cluster key, only the node's own user and root can connect a "
+                      "node: give all nodes a cluster key or certificates, or allow AF_NETLINK if "
+                      "a sandbox denies it"};
+    l.end.refuse(why, refusal_force::verdict);
+    end(id, l, why, now, out);
+  }
+
   /// Closes a connection that has failed, or that the peer has closed.
   void end(line_id id, line& l, const failure& why, instant now, switchboard_outbox& out,
            refusal_force force = refusal_force::verdict) {
@@ -492,7 +503,9 @@ private:
         lines_.complain(out, describe(l, roster_) + " refuses this node, but others accept it",
                         why);
     } else if (why.code != errc::stopped) {
-      if (why.code == errc::service_mismatch && l.dialed && !l.dialed->who)
+      if (l.dialed
+          && (why.code == errc::version_unsupported
+              || (why.code == errc::service_mismatch && !l.dialed->who)))
         out.refused.emplace_back(*l.dialed, why);
       lines_.complain(out, describe(l, roster_), why);
     }

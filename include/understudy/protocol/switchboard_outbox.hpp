@@ -39,7 +39,7 @@ struct switchboard_outbox {
   };
 
   std::vector<std::pair<endpoint, member_id>> met = {};   ///< the node that answered at a seed
-  std::vector<std::pair<endpoint, failure>> refused = {}; ///< seeds of another service
+  std::vector<std::pair<endpoint, failure>> refused = {}; ///< see `seed_refused`
   std::vector<cluster_met> clusters = {};                 ///< other clusters of the same service
   std::vector<member_id> introduced = {};                 ///< newly connected peers
   std::vector<arrival> messages = {};

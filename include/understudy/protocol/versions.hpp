@@ -9,10 +9,7 @@
 namespace understudy::protocol {
 
 /// The oldest and the newest version of the protocol that this release supports.
-///
-/// `message_table` has the version that added each message. `version_of` in frame_kind.hpp has the
-/// versions of the frames that control a connection.
-inline constexpr std::uint32_t version_min = 1;
+inline constexpr std::uint32_t version_min = protocol_oldest;
 inline constexpr std::uint32_t version_max = protocol_newest;
 
 static_assert(message_table.back().since <= version_max, "a new version needs `protocol_newest`");

@@ -7,15 +7,15 @@
 /// If the state machine throws, the log stays, and the node tries again. Meanwhile it takes the
 /// snapshots of other voters (snapshot_loan.hpp). If they have none either, the log becomes full.
 ///
-/// The replica puts a snapshot off while it could make a changed reply final. The snapshot then
-/// waits until an operator requests it, the log is full, or the space on the disk runs low.
+/// The replica puts a snapshot off until it has compared its replay with the previous run.
 ///
-/// On a small disk the snapshot comes early, because the log leaves the space for it and then waits
-/// (storage/snapshot_space.hpp).
+/// On a small disk the snapshot comes early, because the log leaves the space for it, and then has
+/// only its reserve (storage/snapshot_space.hpp).
 
 #include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/raft/core_state.hpp>
+#include <understudy/raft/purging.hpp>
 #include <understudy/raft/retention.hpp>
 #include <understudy/raft/snapshot_orders.hpp>
 #include <understudy/raft/snapshot_points.hpp>
@@ -70,6 +70,9 @@ public:
   /// Takes a snapshot of the applied state, however little the log has grown.
   void order(ticket id) { orders_.give(id); }
 
+  /// See `purging::follow`.
+  void purge(log_index at, core_state& state) { purging_.follow(at, state); }
+
   /// Takes the replica's snapshot. A durable node stages an image on the disk before the log writer
   /// receives it.
   void on(snapshot_taken& taken, core_state& state, instant now, outbox& out) {
@@ -90,6 +93,7 @@ public:
       return;
     if (failed.waits_for != log_index{}) {
       waits_for_ = failed.waits_for;
+      orders_.put_off();
       return end(state, out);
     }
     state.why_no_snapshot = "the state machine cannot write a snapshot: " + failed.why;
@@ -147,7 +151,8 @@ private:
       return;
     const auto turn = std::exchange(state.turn, turn_step::none);
     const bool is_due = orders_.wait() || has_grown(state) || !state.why_no_snapshot.empty()
-                        || runs_out_of_space(state);
+                        || runs_out_of_space(state) || may_free_reserve(state, now, out)
+                        || purging_.needs_snapshot(state);
     if (!(is_due || state.borrowed) || awaits_last(state))
       return;
     if (state.borrowed)
@@ -165,8 +170,24 @@ private:
       return; // the replica still applies entries from the files
     if (needs_turn(state))
       state.turn = turn == turn_step::granted ? turn_step::writing : turn_step::wanted;
-    if (state.turn != turn_step::wanted)
-      ask_replica(state, out);
+    if (state.turn == turn_step::wanted)
+      return;
+    ask_replica(state, out);
+    if (state.durable.space() != log_space::ample) {
+      reserve_pause_ = std::clamp(reserve_pause_ * 2, pause_min / 8, pause_max);
+      reserve_retry_at_ = now + reserve_pause_;
+    }
+  }
+
+  /// Returns true if the log is in its reserve, unless recent snapshots have failed to end that.
+  [[nodiscard]] bool may_free_reserve(const core_state& state, instant now, outbox& out) {
+    if (state.durable.space() == log_space::ample) {
+      reserve_pause_ = {};
+      return false;
+    }
+    if (now < reserve_retry_at_)
+      out.wake(reserve_retry_at_);
+    return now >= reserve_retry_at_;
   }
 
   UNDERSTUDY_RARE void ask_replica(core_state& state, outbox& out) {
@@ -179,11 +200,11 @@ private:
   }
 
   /// Returns true if the log waits for space, or if the next snapshot may soon not fit, because
-  /// each new entry can enlarge the state.
+  /// each new entry can enlarge the state. The log grows further while the snapshot is written.
   [[nodiscard]] bool runs_out_of_space(const core_state& state) const {
     const auto free = state.durable.free_bytes();
     const std::uint64_t last = state.image ? state.image->size() : 0;
-    return state.durable.is_full() ? free > 0 : free > last && free - last < grown(state);
+    return state.durable.is_full() ? free > 0 : free > last && free - last < 3 * grown(state);
   }
 
   /// Returns true until the last snapshot has its final name, because the next would replace it on
@@ -196,15 +217,8 @@ private:
 
   /// A wait for an entry that the log has already ends with the replay, so it needs no space.
   [[nodiscard]] bool can_wait(const core_state& state) const {
-    return !orders_.wait() && state.why_no_snapshot.empty() && !state.durable.is_full()
-           && !is_at_limit(state) && (waits_for_ <= state.log.last().index || has_reserve(state));
-  }
-
-  /// Returns true if the disk has space for two snapshots, even if each new entry has enlarged the
-  /// state. The space of the second is for the entries that arrive while the first is written.
-  [[nodiscard]] bool has_reserve(const core_state& state) const {
-    const std::uint64_t next = grown(state) + (state.image ? state.image->size() : 0);
-    return state.durable.free_bytes() >= 2 * next + two_segments;
+    return waits_for_ <= state.log.last().index
+           || !(state.durable.is_short() || is_at_limit(state));
   }
 
   [[nodiscard]] bool is_at_limit(const core_state& state) const {
@@ -286,19 +300,12 @@ private:
     orders_.taken(state.covered(), state.durable);
   }
 
-  /// Returns true if all members have a disk, and a release as new as this node's.
-  [[nodiscard]] static bool all_stream(const core_state& state) {
-    const auto& roster = *state.newest().content;
-    const auto* own = find(roster, state.self);
-    return !own || std::ranges::all_of(roster.members, [&](const member& m) {
-      return m.durable && m.protocol_version >= std::min(own->protocol_version, pull_streams_since);
-    });
-  }
-
   /// Warns from half the limit on, because the next snapshot may be twice as large.
   static void warn_of_size(const core_state& state, outbox& out) {
     const auto limit = state.options.snapshot_bytes_max;
-    if (state.image->size() <= limit / 2 || (state.image->file && all_stream(state)))
+    if (state.image->size() <= limit / 2
+        || (state.image->file
+            && std::ranges::all_of(state.newest().content->members, &member::durable)))
       return;
     warn(errc::none,
          "the snapshot has " + std::to_string(state.image->size())
@@ -307,8 +314,6 @@ private:
          state, out);
   }
 
-  /// The log takes its space a whole segment at a time (storage/segmented_log.hpp).
-  static constexpr std::uint64_t two_segments = std::uint64_t{128} << 20;
   /// Time for which a complete draft waits for its entries on a full disk. The log writer may now
   /// take the rest of the space, and tries several times meanwhile.
   static constexpr interval draft_time = std::chrono::seconds{1};
@@ -334,6 +339,7 @@ private:
   snapshot_orders orders_;
   detail::snapshot_points points_;
   retention retention_;
+  detail::purging purging_;
   std::optional<request> asked_;
   std::shared_ptr<const snapshot> made_; ///< the replica's reply
   bool is_staged_ = false;               ///< `made_` is on the disk, or needs no disk
@@ -341,6 +347,8 @@ private:
   std::uint64_t installs_ = 0;
   interval pause_{0}; ///< backoff after consecutive snapshots that have failed
   instant retry_at_ = {};
+  interval reserve_pause_{0}; ///< backoff after consecutive snapshots in the reserve
+  instant reserve_retry_at_ = {};
   instant kept_until_ = {};  ///< end of the `draft_time` of `made_`
   log_index waits_for_ = {}; ///< see `not_written`
 };

@@ -47,8 +47,8 @@ public:
                   machine_failed, pulled_entries, pulled_chunk, pulled_divergence, leader_hint,
                   found_cluster, entered_cluster, track_members, change_roster, change_voters,
                   transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
-                  found_together, entries_stored, stored_read, chunk_stored>;
-  using later_notices = type_list<not_written, entries_awaited>;
+                  found_together, entries_stored, stored_read, chunk_stored, not_written,
+                  entries_awaited>;
 
   /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
   /// incarnation of `self`, and must have no gaps.
@@ -229,6 +229,7 @@ public:
   void on(applied_through& m, instant, outbox&) {
     state_.applied = std::max(state_.applied, m.index);
     state_.tick_at = m.tick_at;
+    compaction_.purge(m.purged_at, state_);
   }
 
   void on(snapshot_taken& m, instant now, outbox& out) { compaction_.on(m, state_, now, out); }
@@ -495,7 +496,8 @@ private:
             .fresh_until = fresh_until,
             .slow_sync_time = disk_.slow_time(),
             .needs_pull = summary.needs_pull,
-            .open_sync_time = is_writing ? state_.sync_time : interval{0}};
+            .open_sync_time = is_writing ? state_.sync_time : interval{0},
+            .led_after = leader ? leader->led_after() : log_time{}};
   }
 
   /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.

@@ -76,6 +76,7 @@ public:
   log_index entered;                     ///< this node's enter entry, once the leader has named it
   log_index applied;                     ///< the last entry that the replica reported as applied
   std::optional<log_time> tick_at;       ///< see `applied_through`
+  log_index purged_at;                   ///< see `applied_through`
   member_id lost_leader;                 ///< the leader that this node lost last
   std::uint32_t defeats = 0;             ///< elections lost since the last known leader
   log_position refused_with;             ///< the log's end at the last `newer_log` refusal
@@ -83,6 +84,7 @@ public:
   bool half_installed = false;           ///< a snapshot has arrived in part
   bool machine_failed = false;           ///< this node cannot apply, so it should not lead
   std::string why_stopped;               ///< the reason for `machine_failed`
+  bool is_wrong = false;                 ///< see `machine_failed::is_wrong`
   bool removed = false;       ///< a committed configuration has removed this node permanently
   bool may_lead_alone = true; ///< this node may campaign as the only voter
   bool may_start = false;     ///< all founders have stored the first configuration: see `can_found`
@@ -141,6 +143,7 @@ public:
   /// Records that the state machine has stopped. If it threw halfway, the log restores its state.
   void machine_stopped(const understudy::machine_failed& m, outbox& out) {
     machine_failed = true;
+    is_wrong = m.is_wrong;
     why_stopped = "the state machine stopped " + m.why;
     if (m.torn)
       out.tell(rebuild_state{

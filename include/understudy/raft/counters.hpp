@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/ids.hpp>
 #include <understudy/core/tools/latency_histogram.hpp>
 
 #include <cstdint>
@@ -15,6 +16,7 @@ struct core_counters {
   std::uint64_t snapshots = 0;           ///< snapshots taken of this node's own state
   latency_histogram commit_latency = {}; ///< of proposals, in all terms that this node led
   std::uint64_t snapshot_failures = 0;   ///< attempts in a row in which the state machine threw
+  log_index keeps_after = {}; ///< neither the files nor the memory have an entry up to this one
 };
 
 } // namespace understudy

@@ -119,6 +119,14 @@ public:
     snapshot_ = covering();
   }
 
+  /// See `store_write::purges`.
+  void purge_begun() {
+    if (volatile_)
+      return;
+    open();
+    pending_.purges = true;
+  }
+
   // -- durable state ------------------------------------------------------------------------
 
   /// Returns the index up to which the current log is durable.
@@ -147,6 +155,11 @@ public:
   /// Returns true if the disk is full, so that everything except ballots waits for space.
   [[nodiscard]] bool is_full() const { return full_; }
 
+  [[nodiscard]] log_space space() const { return space_; }
+
+  /// Returns true if the disk is full, or the log is in its reserve.
+  [[nodiscard]] bool is_short() const { return full_ || space_ != log_space::ample; }
+
   /// Returns true if the snapshot up to `covers` did not fit, so the store keeps the log instead.
   [[nodiscard]] bool lacks_snapshot(log_index covers) const {
     return left_out_ != log_index{} && left_out_ == covers;
@@ -155,6 +168,11 @@ public:
   /// Returns the free space that came with the last confirmation. Before the first confirmation the
   /// log has not grown, so the space counts as unlimited.
   [[nodiscard]] std::uint64_t free_bytes() const { return free_bytes_; }
+
+  /// Returns the index after which the stored entries begin, as far as the store reports that.
+  [[nodiscard]] log_index files_after() const {
+    return volatile_ ? log_index{UINT64_MAX} : has_snapshot() ? files_after_ : log_index{};
+  }
 
   /// Returns the time for which the open write has waited. A wait for space does not count.
   [[nodiscard]] interval waited(instant now) const {
@@ -211,6 +229,8 @@ public:
     took_ = full_ ? interval{0} : took_;
     left_out_ = what.left_out;
     free_bytes_ = what.free_bytes;
+    space_ = what.space;
+    files_after_ = what.files_after;
     for (const auto& w : in_flight_)
       if (w.write <= ballots_)
         durable_vote_ = w.vote;
@@ -265,7 +285,9 @@ private:
   generation restart_;   ///< the last write that restarted the log
   generation snapshot_;  ///< the last write with a snapshot
   bool full_ = false;
+  log_space space_ = log_space::ample;
   log_index left_out_;
+  log_index files_after_;
   std::uint64_t free_bytes_ = UINT64_MAX;
   instant waits_since_; ///< start of the wait for the next confirmation
   interval took_{0};    ///< length of the last such wait

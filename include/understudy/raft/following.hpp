@@ -62,6 +62,8 @@ public:
       answer.hint = state.is_busy() ? answer.busy_hint() : answer.loading_hint();
     else if (state.delays_replies())
       answer.hint = answer.sync_hint(std::max(state.sync_time, answer.hinted_unit));
+    else if (state.durable.space() != log_space::ample)
+      answer.hint = append_reply::space_hint(state.durable.space());
     if (!state.durable.is_full())
       return confirm(from, answer, !m.entries.empty(), state, out);
     // Reply while entries wait for space, so that the leader keeps its quorum and serves reads. The

@@ -40,9 +40,9 @@ public:
       : lease_{state.log.last().index.next()}, turns_{now},
         expired_at_{now - state.log.last_stamp().since_founding % sweep_period(state)}, since_{now},
         ran_at_{now}, founded_at_{now - state.log.last_stamp().since_founding},
-        first_index_{state.log.last().index.next()}, weighed_through_{state.commit()},
-        uncommitted_bytes_{state.log.bytes_above(state.commit())}, had_vote_{state.holds_seat()},
-        is_stopgap_{!how.by_transfer && state.is_loading()} {
+        led_after_{state.log.last_stamp()}, first_index_{state.log.last().index.next()},
+        weighed_through_{state.commit()}, uncommitted_bytes_{state.log.bytes_above(state.commit())},
+        had_vote_{state.holds_seat()}, is_stopgap_{!how.by_transfer && state.is_loading()} {
     choose_peers(state, now); // before the entry, so that the first message carries it
     append(share(no_op{}), state, now);
     replication_.hurry_through(first_index_);
@@ -59,7 +59,8 @@ public:
       taken.why = why_halted(state, now);
       return out.tell(std::move(taken));
     }
-    if (!replication_.can_store(state)) {
+    const bool has_space = replication_.can_store(state, log_space::ample);
+    if (!has_space && !replication_.can_store(state, log_space::reserve)) {
       taken.why = {errc::storage_full,
                    state.log_is_full
                        ? state.why_log_is_full()
@@ -70,6 +71,13 @@ public:
     for (auto& what : m.what) {
       if (uncommitted_bytes_ >= state.options.uncommitted_bytes_max) {
         taken.why = {errc::overloaded, "too many uncommitted bytes: try again later", state.self};
+        break;
+      }
+      if (const auto* c = has_space ? nullptr : std::get_if<command>(what.get());
+          c && c->body.size() > small_command_bytes) {
+        taken.why
+            = {errc::storage_full,
+               "too many voters have space only for small commands, such as deletions", state.self};
         break;
       }
       const auto follows = m.follows.empty() ? request_number{} : m.follows[taken.count];
@@ -248,6 +256,7 @@ public:
 
   /// Returns the time on this node's clock from which log time counts. A pause moves it.
   [[nodiscard]] instant founded_at() const { return founded_at_; }
+  [[nodiscard]] log_time led_after() const { return led_after_; }
 
   /// Returns true if the lease holds, so that reads need no round.
   [[nodiscard]] bool leased(const core_state& state, instant now) const {
@@ -318,7 +327,8 @@ private:
   /// time, because it changes the deadlines.
   [[nodiscard]] instant next_tick(const core_state& state) const {
     if (!state.tick_at || state.applied < std::max(first_index_, tick_index_)
-        || state.machine_failed || transfer_.active() || !replication_.can_store(state))
+        || state.machine_failed || transfer_.active()
+        || !replication_.can_store(state, log_space::reserve))
       return instant::max();
     return std::max(founded_at_ + state.tick_at->since_founding, ticked_at_ + tick_pause);
   }
@@ -357,7 +367,8 @@ private:
 
   /// Appends an entry that ends idle sessions, at most 1 s or a tenth of their expiry late (C9).
   void expire_idle_sessions(core_state& state, instant now) {
-    if (now - expired_at_ < sweep_period(state) || !replication_.can_store(state))
+    if (now - expired_at_ < sweep_period(state)
+        || !replication_.can_store(state, log_space::reserve))
       return;
     expired_at_ = now;
     append(share(expire_sessions{}), state, now);
@@ -599,6 +610,7 @@ private:
   instant since_;             ///< time of this node's election
   instant ran_at_;            ///< time of this leader's newest step
   instant founded_at_;        ///< log time is the time since then
+  log_time led_after_;        ///< stamp of the last entry of the earlier terms
   log_index first_index_;     ///< index of the first entry of this term
   log_index weighed_through_; ///< the last entry that `uncommitted_bytes_` excludes
   std::size_t uncommitted_bytes_;

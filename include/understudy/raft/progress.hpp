@@ -164,7 +164,8 @@ public:
   bool unfit = false;         ///< the peer's state machine has stopped
   bool loading = false;       ///< see `core_state::is_loading`
   std::optional<instant> busy_since = {}; ///< see `core_state::is_busy`
-  bool full = false;     ///< the peer has accepted entries that its full disk cannot store
+  bool full = false; ///< the peer has accepted entries that its full disk cannot store
+  log_space space = log_space::ample;
   bool answered = false; ///< the peer has replied in this stream, which ends its grace period
   interval sync_time{0}; ///< as in `peer_progress`
 

@@ -65,6 +65,7 @@ public:
     if (m.accepted && m.read_round >= peer->read_round) // early replies overtake the others
       note_load(*peer, m, now);
     peer->full = m.accepted && m.match < m.hint.index;
+    peer->space = m.hinted_space();
     peer->read_round = std::max(peer->read_round, m.read_round);
     if (m.accepted)
       peer->accepted(std::min(m.match, state.log.last().index), m.attempt);
@@ -113,12 +114,14 @@ public:
   }
 
   /// Returns true unless the disks known to be full prevent a commit (D5), or the log is full.
-  [[nodiscard]] bool can_store(const core_state& state) const {
+  /// A disk with less space than `needed` counts as full.
+  [[nodiscard]] bool can_store(const core_state& state, log_space needed) const {
     if (state.log_is_full)
       return false;
     return quorum_of(*state.newest().content, [&](member_id id) {
       const auto* peer = find(id);
-      return id == state.self ? !state.durable.is_full() : !(peer && peer->full);
+      return id == state.self ? !state.durable.is_full() && state.durable.space() <= needed
+                              : !peer || (!peer->full && peer->space <= needed);
     });
   }
 
@@ -225,7 +228,7 @@ private:
         && (window.next() == 0 || peer.image()->at.index < state.log.oldest()
             || now - peer.last_answer > transfer_patience))
       peer.begin_snapshot(state.image);
-    if (peer.full) // a full disk could not store the snapshot
+    if (peer.full || state.is_wrong) // a full disk could not store the snapshot
       return;
     const auto bytes_max = std::min(usable_bytes(o), 32 * o.snapshot_chunk_bytes);
     while (window.has_room(peer.image()->size(), bytes_max)) {

@@ -58,11 +58,13 @@ public:
       return;
     const auto& stored = state.log.stored();
     const auto limit
-        = state.durable.is_full() || !state.image
+        = state.durable.is_short() || !state.image
               ? 0
               : std::max<std::uint64_t>(state.options.retain_bytes_max, 2 * state.image->size());
     for (auto bytes = stored.bytes_through(state.covered());
-         bytes > 0 && (bytes > limit || stored.front().last <= needed_from);
+         bytes > 0
+         && (bytes > limit || stored.front().last <= needed_from
+             || stored.front().first <= state.purged_at);
          state.log.drop_oldest_stored())
       bytes -= stored.front().bytes;
     if (auto runs = state.log.take_dropped(); !runs.empty())
@@ -79,7 +81,7 @@ private:
   [[nodiscard]] log_index target(const core_state& state) const {
     const auto& log = state.log;
     const auto& stored = log.stored();
-    auto through = cut_through_;
+    auto through = std::max(cut_through_, std::min(state.purged_at, state.covered()));
     if (log.oldest() < log.base().index) // a gap would make the older runs useless
       through = std::min(through, stored.last());
     if (log.held_bytes() <= state.options.tail_bytes || stored.last() <= log.base().index

@@ -27,6 +27,12 @@ public:
   /// requests.
   void asked() { asked_.swap(given_); }
 
+  /// Records that the replica has put the snapshot off.
+  void put_off() {
+    given_.insert(given_.end(), asked_.begin(), asked_.end());
+    asked_.clear();
+  }
+
   /// Records a snapshot up to `covers`. The next write stores it.
   void taken(log_index covers, const durability& store) { leave(asked_, covers, store); }
 

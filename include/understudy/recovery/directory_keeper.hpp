@@ -38,7 +38,7 @@ public:
 
   /// If the note cannot be stored, the members report the next id as diverged too.
   void on(node_event& e, instant, outbox&) {
-    if (e.what == node_event::kind::diverged && e.who != self_ && !directory_.empty())
+    if (e.what == node_event::kind::diverged && !directory_.empty())
       static_cast<void>(store_note(directory_, diverged_note, self_));
   }
 

@@ -30,6 +30,7 @@
 #include <understudy/replica/replica.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/structure_check.hpp>
 #include <understudy/storage/image_stream.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/memory_draft.hpp>
@@ -55,27 +56,17 @@ struct refounding_hooks {
   std::function<expected<draft_maker>()> open_store = {};
   bool accept_types = false;                                    ///< as in `node_options`
   std::shared_ptr<const detail::state_checks> checks = nullptr; ///< run after the replay
+  bool accept_replay = false;                                   ///< as in `node_options`
 };
 
 namespace detail {
 
-/// Returns the reason why `state` cannot write a snapshot for this `protocol` version, if any.
-[[nodiscard]] inline std::optional<std::string> why_unwritable(const replica& state,
-                                                               std::uint32_t protocol) {
+/// Returns the reason why `state` cannot write a snapshot, if any.
+[[nodiscard]] inline std::optional<std::string> why_unwritable(const replica& state) {
   storage::detail::null_sink nowhere;
   wire::output_archive trial{nowhere};
   const auto save = [&](wire::output_archive& to) { state.machine().save(to); };
-  return thrown_by([&] { storage::detail::write_loadable(protocol, trial, save); });
-}
-
-/// Returns the protocol version of the new cluster. It is that of the old cluster, unless only a
-/// later version allows the depth of the state.
-[[nodiscard]] inline std::uint32_t protocol_for(const replica& state, const configuration& old,
-                                                const member& founder) {
-  const bool can_raise
-      = old.protocol_version < deep_states_since && founder.protocol_version >= deep_states_since;
-  return can_raise && why_unwritable(state, old.protocol_version) ? deep_states_since
-                                                                  : old.protocol_version;
+  return thrown_by([&] { storage::detail::write_loadable(trial, save); });
 }
 
 [[nodiscard]] inline tl::unexpected<failure> snapshot_threw(const std::string& why) {
@@ -87,7 +78,7 @@ namespace detail {
   const bool is_entry = !from.kept.base || from.kept.base->at.index < what.index;
   const auto remedy = "; nodectl rescue --before " + std::to_string(what.index.value)
                       + " makes a backup of the earlier entries";
-  return fail(errc::machine_stopped, what.why + (is_entry ? remedy : ""));
+  return fail(errc::machine_stopped, what.why + (is_entry && !what.is_wrong ? remedy : ""));
 }
 
 /// Begins the first snapshot of a store, whose log is empty.
@@ -99,25 +90,42 @@ namespace detail {
 
 /// Opens the store, after the state machine has shown that it can write a snapshot. To open a store
 /// moves its old data aside.
-[[nodiscard]] inline expected<draft_maker> drafts_for(const replica& state, std::uint32_t protocol,
+[[nodiscard]] inline expected<draft_maker> drafts_for(const replica& state,
                                                       const refounding_hooks& hooks) {
   if (const auto& failed = state.stopped())
     return fail(errc::machine_stopped, failed->why);
   if (!hooks.open_store)
     return draft_maker{};
-  if (const auto why = why_unwritable(state, protocol))
+  if (const auto why = why_unwritable(state))
     return snapshot_threw(*why);
   return hooks.open_store();
 }
 
-/// Fails unless the build of `founder` can continue the cluster `old`.
-[[nodiscard]] inline expected<void> check_founder(const configuration& old, const member& founder,
+/// Fails unless the build of `founder` can continue the cluster of `from`.
+[[nodiscard]] inline expected<void> check_founder(const remains& from, const member& founder,
                                                   const machine_port& blank, bool accept_types) {
+  const auto members = from.members();
+  const auto& old = *members.content;
   const auto types = wire::detail::types_of(blank, accept_types);
   return knows_enough(old, founder.id, blank.kind().version)
       .and_then([&] { return knows_protocol(old, founder); })
-      .and_then([&] { return types.check_marks(); })
-      .and_then([&] { return types.check(old.layout).map([](const auto&) {}); });
+      .and_then([&] { return types.check_own(); })
+      .and_then([&] { return types.check(old.layout).map([](const auto&) {}); })
+      .and_then([&] { return check_numbers(types, old); })
+      .and_then([&] { return check_numbers_in_log(types, from.kept.entries); });
+}
+
+/// Replays `from`, and fails if this build gives other replies or may not store the result.
+[[nodiscard]] inline expected<void> replay_checked(const remains& from, replica& state,
+                                                   const refounding_hooks& hooks) {
+  if (!hooks.accept_replay)
+    state.compare_replay(from.marks);
+  if (auto done = replay(from, state, hooks.on_loading); !done)
+    return done;
+  if (const auto& failed = state.stopped())
+    return cannot_replay(*failed, from);
+  state.compare_replay({}); // the new entries must meet no mark of the old log
+  return hooks.checks ? hooks.checks->run(state.machine()) : expected<void>{};
 }
 
 /// Returns a snapshot of a replica that has drafts.
@@ -138,8 +146,8 @@ namespace detail {
 
 /// Returns the state with which the founder of the new cluster starts, as if it had recovered from
 /// a crash. `machine` is a new state machine. `cluster` is a random id. The new cluster keeps the
-/// settings, the versions and the leader's zone of the old one. It raises the protocol version only
-/// for a state that is too deep for the old version.
+/// settings, the versions and the leader's zone of the old one. Its protocol version is at least
+/// `protocol_oldest`.
 ///
 /// Fails with `machine_stopped` if the state machine cannot apply the log. Fails with
 /// `version_unsupported` if the founder lacks a version that the cluster used, or would
@@ -155,7 +163,7 @@ refound(const remains& from, member founder, cluster_id cluster,
   if (!old)
     return fail(errc::invalid_option,
                 "the survivor's data does not name a cluster; choose another survivor");
-  if (auto good = detail::check_founder(*old, founder, *machine, hooks.accept_types); !good)
+  if (auto good = detail::check_founder(from, founder, *machine, hooks.accept_types); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (begin_of_history({}, now) == begin_of_history({}, {}))
     return fail(errc::invalid_option,
@@ -165,11 +173,7 @@ refound(const remains& from, member founder, cluster_id cluster,
   const auto begin_draft
       = [&](const snapshot_head& head) { return detail::first_draft(drafts, head); };
   replica state{std::move(machine), {}, {}, 0, begin_draft};
-  if (auto done = replay(from, state, hooks.on_loading); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
-  if (const auto& failed = state.stopped())
-    return detail::cannot_replay(*failed, from);
-  if (auto good = hooks.checks ? hooks.checks->run(state.machine()) : expected<void>{}; !good)
+  if (auto good = detail::replay_checked(from, state, hooks); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (from.failed)
     state.defuse(*from.failed);
@@ -179,7 +183,7 @@ refound(const remains& from, member founder, cluster_id cluster,
                      : from.kept.entries.empty() ? from.kept.base->stamp
                                                  : from.kept.entries.back().stamp;
   auto at = begin_of_history(from.last().index, now);
-  state.skip_to({at, from.last().term});
+  state.skip_to({at, from.last().term}, stamp);
   std::vector<entry> last;
   const auto add = [&](auto what) {
     at = at.next();
@@ -189,22 +193,24 @@ refound(const remains& from, member founder, cluster_id cluster,
     add(close_session{id});
   founder.entered = at.next();
   founder.status = standing::present;
+  founder.machine_version
+      = detail::declared_version(founder, state.machine().kind().structures, *old);
   configuration content{.cluster = cluster,
                         .rules = old->rules,
                         .members = {founder},
                         .voters = {founder.id},
                         .machine_version = old->machine_version,
-                        .protocol_version = detail::protocol_for(state, *old, founder),
+                        .protocol_version = std::max(old->protocol_version, protocol_oldest),
                         .leader_zone = old->leader_zone,
-                        .layout = old->layout};
-  fit_to_protocol(content);
+                        .layout = old->layout,
+                        .numbers = old->numbers};
   const auto first = std::make_shared<const configuration>(std::move(content));
   add(configuration_ptr{first});
   apply_entries end{std::move(last)};
   outbox out;
   state.on(end, {}, out);
 
-  return detail::drafts_for(state, first->protocol_version, hooks)
+  return detail::drafts_for(state, hooks)
       .and_then([&](draft_maker opened) {
         drafts = std::move(opened);
         return detail::written_down(state, {at, first});

@@ -5,6 +5,7 @@
 /// The data that a node still has of its cluster.
 
 #include <understudy/core/configuration.hpp>
+#include <understudy/core/divergence.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/log/recovered_state.hpp>
@@ -38,6 +39,8 @@ struct remains {
   /// The command after the log's end, if a rescue has left it out. A restore never applies it, but
   /// sets aside the message of a named actor that would submit it again.
   std::optional<entry> failed = {};
+  /// The marks of replica/reply_sums.hpp. A file has them from `proofs_since` on.
+  std::vector<digest_sum> marks = {};
 
   /// Returns true if the node can vote in its cluster again, once it runs. A member that is marked
   /// can, until it is replaced.
@@ -85,20 +88,23 @@ enum class if_exists : std::uint8_t { refuse, replace };
   return "refuse replace";
 }
 
-/// Minimum number of indexes that a recovery skips. No cluster reaches this index without one.
+/// Minimum index at which a recovered cluster begins. No cluster reaches it without a recovery.
 inline constexpr std::int64_t recovery_jump_min = std::int64_t{1} << 40;
 
 /// Returns the index at which a cluster begins that is recovered at `now` from a log up to `last`.
 ///
-/// The log skips one index for each microsecond since 2025, and at least `recovery_jump_min`. A
-/// cluster appends less than one entry in a microsecond, so it stays below each later recovery from
-/// the same data. In 2027, 100 recoveries in a row stay below 2^53, from where JavaScript rounds.
+/// The index is four times the microseconds since 2025. A cluster appends less than one entry in a
+/// microsecond, so it stays below each later recovery from any data. Earlier releases added the
+/// microseconds at each recovery, so the factor covers three of theirs. A log that is ahead of that
+/// index skips the microseconds. Until 2096 the index stays below 2^53, where JavaScript rounds.
 [[nodiscard]] inline log_index begin_of_history(log_index last,
                                                 std::chrono::system_clock::time_point now) {
   constexpr std::chrono::sys_days origin = std::chrono::year{2025} / 1 / 1;
   const auto since = std::chrono::floor<std::chrono::microseconds>(now) - origin;
-  return last
-         + static_cast<std::uint64_t>(std::max<std::int64_t>(since.count(), recovery_jump_min));
+  const auto passed
+      = static_cast<std::uint64_t>(std::max<std::int64_t>(since.count(), recovery_jump_min));
+  const log_index by_clock{4 * passed};
+  return last < by_clock ? by_clock : last + passed;
 }
 
 } // namespace understudy

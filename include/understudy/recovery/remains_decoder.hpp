@@ -74,9 +74,11 @@ public:
       from(all_.node, all_.runs, all_.committed, all_.kept.vote);
       read_base(from);
       read_log(from);
-      if (const auto roster = all_.members().content;
-          roster && roster->protocol_version >= named_backups_since && from.left() > 0)
+      const auto roster = all_.members().content;
+      if (roster && roster->protocol_version >= named_backups_since && from.left() > 0)
         from(all_.service);
+      if (roster && roster->protocol_version >= proofs_since && from.left() > 0)
+        from(all_.marks);
       meter_.finish();
     };
     return content_slice{content_, 0, content_->size()}.decode(read).map(

@@ -42,7 +42,7 @@ public:
       static_cast<void>(in_->remove(name_));
   }
 
-  /// Creates the file. Call it once, before all other functions. Fails as `keep_remains` does.
+  /// Creates the file. Call it once, before all other functions. Fails as `save_remains` does.
   [[nodiscard]] expected<void> begin() {
     const auto directory = path_.has_parent_path() ? path_.parent_path().string() : ".";
     auto opened = storage::posix_directory::open(directory, storage::access::look);
@@ -97,6 +97,12 @@ public:
       return done;
     has_name_ = false;
     return in_->sync();
+  }
+
+  /// Acts as `keep` does, with another path in the same directory.
+  [[nodiscard]] expected<void> keep_as(std::filesystem::path path) {
+    path_ = std::move(path);
+    return keep();
   }
 
 private:

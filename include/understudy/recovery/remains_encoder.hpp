@@ -33,12 +33,12 @@ namespace understudy {
 
 namespace detail {
 
-/// Encodes the content of a remains file, without checksums. A copy continues independently.
+/// Encodes the content of a remains file, without checksums.
 class content_encoder {
 public:
-  content_encoder(remains what, remains_version version)
+  explicit content_encoder(remains what)
       : what_{std::make_shared<const remains>(std::move(what))},
-        base_{what_->kept.base ? *what_->kept.base : snapshot{}}, log_{*what_}, version_{version} {}
+        base_{what_->kept.base ? *what_->kept.base : snapshot{}}, log_{*what_} {}
 
   /// Returns the next part, which is empty at the end.
   [[nodiscard]] expected<bytes> next() {
@@ -64,22 +64,25 @@ private:
   [[nodiscard]] bytes head() const {
     wire::output_archive to;
     to.select(wire::unversioned);
-    if (version_ != remains_version::first)
-      to(static_cast<std::int64_t>(what_->taken.time_since_epoch().count()));
+    to(static_cast<std::int64_t>(what_->taken.time_since_epoch().count()));
     to(what_->node, what_->runs, what_->committed, what_->kept.vote, what_->kept.base != nullptr,
        base_.at, base_.stamp, base_.members.index,
-       base_.members.content ? *base_.members.content : configuration{});
+       base_.members.content ? *base_.members.content
+                             : configuration{.cluster = {}, .protocol_version = 1});
     to.write_size(base_.size());
     return to.take();
   }
 
-  /// Returns the failed entry. Then it returns the name of the service, unless a release that lacks
-  /// it must read the file.
+  /// Returns the failed entry. Then it returns the name of the service and the marks, if the
+  /// protocol version in use lets the file have them.
   [[nodiscard]] bytes tail() {
     if (const auto last = std::exchange(failed_, std::nullopt))
       return encoded({disarmed(*last)});
-    if (std::exchange(has_ended_, true) || what_->service.empty()
-        || protocol_of(*what_) < named_backups_since)
+    if (std::exchange(has_ended_, true))
+      return {};
+    if (!what_->marks.empty() && protocol_of(*what_) >= proofs_since)
+      return wire::encode(what_->service, what_->marks);
+    if (what_->service.empty() || protocol_of(*what_) < named_backups_since)
       return {};
     return wire::encode(what_->service);
   }
@@ -100,7 +103,6 @@ private:
   std::shared_ptr<const remains> what_;
   snapshot base_;
   entry_reader log_;
-  remains_version version_;
   std::optional<entry> failed_ = what_->failed; ///< until it is encoded
   bool has_begun_ = false;
   std::uint64_t image_read_ = 0;
@@ -113,18 +115,9 @@ private:
 /// Produces a remains file in parts of about 1 MiB. Its functions wait for the disk.
 class remains_encoder {
 public:
-  /// For version 1, this reads all data once, because that file begins with its checksum.
-  [[nodiscard]] static expected<remains_encoder> of(remains what, remains_version version
-                                                                  = remains_version::second) {
-    remains_encoder made{std::move(what), version};
-    if (version == remains_version::first)
-      if (auto done = made.measure(); !done)
-        return tl::unexpected<failure>{std::move(done.error())};
-    return made;
-  }
+  explicit remains_encoder(remains what) : content_{std::move(what)} {}
 
-  /// Returns the size of the file. It is exact for version 1, and an estimate for version 2.
-  [[nodiscard]] std::uint64_t size() const { return size_; }
+  [[nodiscard]] std::uint64_t estimated_size() const { return size_; }
 
   /// Returns the next part of the file, which is empty at the end and after an error.
   [[nodiscard]] expected<bytes> next() {
@@ -132,15 +125,13 @@ public:
       return std::exchange(start_, {});
     if (has_ended_)
       return bytes{};
-    auto part = version_ == remains_version::first ? content_.next() : next_pieces();
+    auto part = next_pieces();
     has_ended_ = has_ended_ || !part;
     return part;
   }
 
   /// Returns the bytes that end a transfer after an error. Its receiver then reports `why`.
-  [[nodiscard]] bytes failure_mark(const failure& why) const {
-    if (version_ == remains_version::first)
-      return {};
+  [[nodiscard]] static bytes failure_mark(const failure& why) {
     auto text = why.detail;
     text.resize(detail::remains_reason_bytes);
     return bytes{text += detail::remains_failure_mark};
@@ -160,25 +151,7 @@ public:
   }
 
 private:
-  remains_encoder(remains what, remains_version version)
-      : content_{std::move(what), version}, version_{version}, size_{content_.estimated_size()},
-        start_{detail::remains_magic_2} {}
-
-  /// Computes the size and the head of version 1.
-  expected<void> measure() {
-    running_digest digest;
-    size_ = detail::remains_head_bytes;
-    auto ahead = content_;
-    auto part = ahead.next();
-    for (; part && !part->empty(); part = ahead.next()) {
-      digest.add(part->view());
-      size_ += part->size();
-    }
-    start_ = bytes{std::string{detail::remains_magic}.append(wire::encode(digest.value()).text())};
-    return part.map([](const bytes&) {});
-  }
-
-  /// Returns at least one piece of version 2.
+  /// Returns at least one piece.
   expected<bytes> next_pieces() {
     constexpr auto piece_bytes = detail::remains_piece_bytes;
     while (held_.size() < piece_bytes && !has_ended_) {
@@ -208,18 +181,11 @@ private:
   }
 
   detail::content_encoder content_;
-  remains_version version_;
-  std::uint64_t size_;
-  bytes start_;             ///< the bytes before the content, until `next` has returned them
-  std::string held_;        ///< the content after the last whole piece
-  std::uint64_t chain_ = 0; ///< the digest of the last piece
+  std::uint64_t size_ = content_.estimated_size();
+  bytes start_{detail::remains_magic_2}; ///< until `next` has returned it
+  std::string held_;                     ///< the content after the last whole piece
+  std::uint64_t chain_ = 0;              ///< the digest of the last piece
   bool has_ended_ = false;
 };
-
-/// Returns the newest file version that all releases with the protocol version in use can read. So
-/// the previous release can restore a backup that was made during an update.
-[[nodiscard]] inline remains_version portable_version(const remains& what) {
-  return protocol_of(what) < dated_backups_since ? remains_version::first : remains_version::second;
-}
 
 } // namespace understudy

@@ -4,6 +4,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/log/recovered_members.hpp>
 #include <understudy/recovery/remains.hpp>
+#include <understudy/recovery/sum_file.hpp>
 #include <understudy/storage/file_names.hpp>
 #include <understudy/storage/posix_directory.hpp>
 #include <understudy/storage/service_mark.hpp>
@@ -31,6 +32,7 @@ UNDERSTUDY_SEAM placed_configuration remains::members() const {
 UNDERSTUDY_SEAM expected<remains> remains::loaded() const try {
   remains all{node, runs, {kept.vote, kept.base, {}, kept.commit}, committed, {}, taken};
   all.failed = failed;
+  all.marks = marks;
   if (kept.base && kept.base->file) {
     auto base = kept.base->loaded();
     if (!base)
@@ -107,6 +109,7 @@ open_directory(const std::string& path, const load_hook& on_loading, bool leaves
   remains left{.node = found->ballots.owner.node,
                .kept = {.vote = found->ballots.vote, .base = found->base.content},
                .service = storage::service_in(**held).value_or("")};
+  left.marks = sum_file{left.node, path}.read();
   if (left.kept.base)
     left.committed = left.kept.base->at.index;
   if (!found->segments.log.holds_base())

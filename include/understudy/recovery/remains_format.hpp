@@ -7,7 +7,8 @@
 /// The content is encoded as by wire/: node, runs, committed, the ballot, a flag for the snapshot,
 /// its position, log time, configuration index, configuration, image and digest, and the entries.
 /// Each entry has the bytes of its record in a log (storage/entry_record.hpp).
-/// If the cluster uses protocol version 7 or later, the name of its service may follow.
+/// If the cluster uses protocol version 7 or later, the name of its service may follow. From
+/// version 12 on, the marks of replica/reply_sums.hpp may follow that name.
 ///
 /// `remains::failed` is the last entry, as a command of session 0. No release applies such a
 /// command. Its `number` is the actual session, and its `answered_below` has all bits set.
@@ -18,8 +19,9 @@
 /// | 8 | XXH3 of the content |
 /// | the rest | the content |
 ///
-/// Version 2 can be written in one pass. Its content begins with the date, as 8 bytes of seconds
-/// since 1970. The content is cut into pieces of 256 KiB. The last piece is shorter, or empty.
+/// The library reads both versions, and writes version 2 in one pass. Its content begins with the
+/// date, as 8 bytes of seconds since 1970. The content is cut into pieces of 256 KiB. The last
+/// piece is shorter, or empty.
 ///
 /// | bytes | version 2 |
 /// | --- | --- |
@@ -42,8 +44,8 @@
 namespace understudy {
 
 enum class remains_version : std::uint8_t {
-  first = 1,  ///< all releases read it
-  second = 2, ///< has a date; releases before protocol version 6 cannot read it
+  first = 1,  ///< is only read
+  second = 2, ///< has a date
 };
 
 [[nodiscard]] constexpr const char* enumerators(remains_version) {

@@ -16,8 +16,9 @@
 
 namespace understudy {
 
-/// Writes `what` piece by piece to a file, and otherwise as `keep_remains` does. Each release that
-/// knows the protocol version in use can read the file.
+/// Writes `what` piece by piece to a file that only its owner can read. The file gets its name when
+/// it is complete, and is durable when this returns. Fails with `storage_foreign` if the path
+/// exists and may not be replaced, and with `storage_in_use` in the directory of a running node.
 [[nodiscard]] UNDERSTUDY_SEAM expected<void>
 save_remains(const remains& what, const std::string& path, if_exists then = if_exists::refuse);
 
@@ -28,25 +29,12 @@ save_remains(const remains& what, const std::string& path, if_exists then = if_e
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> open_remains(const std::string& path,
                                                              const load_hook& on_loading = {});
 
-/// Reads a node's directory with `remains_in`, or a whole file into memory. Fails as `open_remains`
-/// does.
-[[nodiscard]] UNDERSTUDY_SEAM expected<remains> remains_at(const std::string& path);
-
-/// Encodes `what` in version 1, for `decode_remains` of any release. The result is empty if a file
-/// of `what` cannot be read, and `what.loaded()` then has the reason.
+/// Returns the bytes of a remains file, for `decode_remains`. The result is empty if a file of
+/// `what` cannot be read, and `what.loaded()` then has the reason.
 [[nodiscard]] UNDERSTUDY_SEAM bytes encode_remains(const remains& what);
 
 /// Decodes the bytes of a remains file. Fails with `undecodable` for other or damaged data.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains> decode_remains(std::span<const std::byte> from);
-
-/// Writes an `image` of `encode_remains` to a file that only its owner can read. The file gets its
-/// name when it is complete, and is durable when this returns.
-///
-/// Fails with `storage_foreign` if the path exists and may not be replaced. Fails with
-/// `storage_in_use` in the directory of a running node, and with `undecodable` for an empty image.
-[[nodiscard]] UNDERSTUDY_SEAM expected<void> keep_remains(std::span<const std::byte> image,
-                                                          const std::string& path,
-                                                          if_exists then = if_exists::refuse);
 
 } // namespace understudy
 

@@ -45,9 +45,9 @@ UNDERSTUDY_SEAM expected<void> save_remains(const remains& what, const std::stri
                                             if_exists then) {
   remains_draft draft{path, then};
   return draft.begin()
-      .and_then([&] { return remains_encoder::of(what, portable_version(what)); })
-      .and_then([&](remains_encoder parts) {
-        return parts.write_all([&](const bytes& part) { return draft.append(part.view()); });
+      .and_then([&] {
+        return remains_encoder{what}.write_all(
+            [&](const bytes& part) { return draft.append(part.view()); });
       })
       .and_then([&] { return draft.keep(); });
 }
@@ -62,20 +62,11 @@ UNDERSTUDY_SEAM expected<remains> open_remains(const std::string& path,
   });
 }
 
-UNDERSTUDY_SEAM expected<remains> remains_at(const std::string& path) {
-  std::error_code unknown;
-  if (std::filesystem::is_directory(path, unknown))
-    return remains_in(path);
-  return open_remains(path).and_then([](const remains& found) { return found.loaded(); });
-}
-
 UNDERSTUDY_SEAM bytes encode_remains(const remains& what) {
-  auto parts = remains_encoder::of(what, remains_version::first);
-  if (!parts)
-    return {};
+  remains_encoder parts{what};
   wire::output_archive all;
-  all.reserve(static_cast<std::size_t>(parts->size()));
-  const auto done = parts->write_all([&](const bytes& part) {
+  all.reserve(static_cast<std::size_t>(parts.estimated_size()));
+  const auto done = parts.write_all([&](const bytes& part) {
     all.write(part.view().data(), part.size());
     return expected<void>{};
   });
@@ -89,17 +80,6 @@ UNDERSTUDY_SEAM expected<remains> decode_remains(std::span<const std::byte> from
   return detail::remains_from({"remains", from.size(), read}).and_then([](const remains& found) {
     return found.loaded();
   });
-}
-
-UNDERSTUDY_SEAM expected<void> keep_remains(std::span<const std::byte> image,
-                                            const std::string& path, if_exists then) {
-  remains_draft draft{path, then};
-  if (auto done = draft.begin(); !done)
-    return done;
-  if (image.empty())
-    return fail(errc::undecodable,
-                path + ": the image is empty, because encode_remains could not read the data");
-  return draft.append(image).and_then([&] { return draft.keep(); });
 }
 
 } // namespace understudy

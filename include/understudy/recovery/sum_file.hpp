@@ -22,7 +22,8 @@
 
 namespace understudy::detail {
 
-/// Thread-safe. Only `read` and `store` wait for the disk.
+/// Without a directory, it keeps the marks only for backups. Thread-safe. Only `read` and `store`
+/// wait for the disk.
 class sum_file {
 public:
   static constexpr const char* name = "aside-0/sums";
@@ -46,19 +47,19 @@ public:
     now.copy_marks(offered_);
   }
 
-  /// Writes the newest offer. After a failure, the next call tries again.
-  void store() {
-    const std::lock_guard lock{store_mutex_};
-    if (auto next = offered(); next != stored_ && write(wire::encode(next)))
-      stored_ = std::move(next);
-  }
-
-private:
   [[nodiscard]] std::vector<digest_sum> offered() const {
     const std::lock_guard lock{offer_mutex_};
     return offered_;
   }
 
+  /// Writes the newest offer. After a failure, the next call tries again.
+  void store() {
+    const std::lock_guard lock{store_mutex_};
+    if (auto next = offered(); !directory_.empty() && next != stored_ && write(wire::encode(next)))
+      stored_ = std::move(next);
+  }
+
+private:
   [[nodiscard]] bool write(const bytes& marks) const {
     const auto in = storage::posix_directory::open(directory_, storage::access::look);
     if (!in)

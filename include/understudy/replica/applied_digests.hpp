@@ -8,7 +8,8 @@
 /// their sums enclose a range that they can compare. The computation is part of the protocol.
 ///
 /// From `stored_digests_since` on, all sums begin at the same entry, and snapshots carry them. So
-/// a single sum shows a difference, also in a replica that has only copied it.
+/// a single sum shows a difference, also in a replica that has only copied it. They
+/// restart at the switch to `proofs_since`, because earlier replies depend on the process.
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/entry.hpp>
@@ -65,9 +66,9 @@ public:
   }
 
   /// Returns the newest sums for a peer, and those of the previous samples in case they were lost.
-  /// Returns none once a peer's sums have covered the last entry.
-  [[nodiscard]] std::vector<digest_sum> sample() {
-    if (compared_ == last_)
+  /// Unless it `repeats`, it returns none once a peer's sums have covered the last entry.
+  [[nodiscard]] std::vector<digest_sum> sample(bool repeats = false) {
+    if (compared_ == last_ && !repeats)
       return {};
     sampled_.emplace(last_, *sum_at(last_));
     if (!sparse_.empty())
@@ -108,6 +109,15 @@ public:
       offset = {one.index, one.sum - *own};
     }
     return found;
+  }
+
+  /// Returns both sums for each index of `theirs` at which this replica knows its own.
+  [[nodiscard]] std::vector<detail::sum_pair> pairs(const std::vector<digest_sum>& theirs) const {
+    std::vector<detail::sum_pair> all;
+    for (const auto& one : theirs)
+      if (const auto own = sum_at(one.index))
+        all.push_back({one.index, *own, one.sum});
+    return all;
   }
 
 private:

@@ -60,6 +60,23 @@ public:
     lost_through_ = newest_ = through;
   }
 
+  /// Makes the changes up to `through` unreadable, and frees the blocks that have no later change.
+  void purge(log_index through) {
+    close_block();
+    lost_through_ = std::max(lost_through_, std::min(through, newest_));
+    for (; !blocks_.empty() && blocks_.front().last <= through; blocks_.pop_front())
+      size_ -= blocks_.front().weight_bytes();
+    if (blocks_.empty() || blocks_.front().large_digest)
+      return;
+    // A watcher receives whole blocks, so the first block keeps only its later changes.
+    auto& first = blocks_.front().changes;
+    wire::input_archive from{first};
+    auto later = from.left();
+    for (applied_command one; from(one), one.index <= through;)
+      later = from.left();
+    first.erase(first.begin(), first.end() - static_cast<std::ptrdiff_t>(later));
+  }
+
   /// Returns the index of the newest change or snapshot. A request up to it needs no wait.
   [[nodiscard]] log_index newest() const {
     return bytes_max_ == 0 ? log_index{UINT64_MAX} : newest_;

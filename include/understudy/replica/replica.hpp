@@ -11,6 +11,7 @@
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/assert.hpp>
 #include <understudy/core/carried_failure.hpp>
+#include <understudy/core/causes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/entry.hpp>
 #include <understudy/core/log/snapshot_draft.hpp>
@@ -31,7 +32,9 @@
 #include <understudy/replica/unused_fields.hpp>
 #include <understudy/replica/view_publisher.hpp>
 #include <understudy/replica/waiting_queries.hpp>
+#include <understudy/roster/structure_check.hpp>
 #include <understudy/storage/image_stream.hpp>
+#include <understudy/storage/state_digest.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
@@ -56,11 +59,14 @@ namespace understudy {
 /// entries and snapshots. It still serves queries that need no later entry. If the state machine
 /// threw halfway, queries wait until the replica has rebuilt the state from a snapshot and the log.
 /// If that fails too, it refuses them.
+///
+/// It also stops if its replies differ from those of its previous run, or of the other members. It
+/// then serves nothing from its state.
 class replica {
 public:
   using peer_messages = type_list<>;
   using notices = type_list<apply_entries, restore_snapshot, take_snapshot, rebuild_state,
-                            ask_replica, compare_digests>;
+                            ask_replica, compare_digests, distrust_state>;
 
   /// Maximum number of waiting queries, then `overloaded`.
   static constexpr std::size_t waiting_max = 16'384;
@@ -76,8 +82,13 @@ public:
         drafts_{std::move(drafts)}, views_{std::move(views)} {}
 
   /// Takes the marks of the node's previous run. Call it before the first entry.
-  void compare_replay(std::vector<digest_sum> marks) { sums_.emplace(std::move(marks)); }
-  [[nodiscard]] const std::optional<detail::reply_sums>& sums() const { return sums_; }
+  void compare_replay(std::vector<digest_sum> marks) {
+    sums_ = detail::reply_sums{std::move(marks)};
+  }
+  /// Returns null if the next run needs the marks from before the stop.
+  [[nodiscard]] const detail::reply_sums* sums() const {
+    return failed_ && !is_outvoted_ ? nullptr : &sums_;
+  }
 
   /// Lets the replica measure its queries, which it needs to limit their time.
   void use_clock(std::function<instant()> clock) { line_.use_clock(std::move(clock)); }
@@ -133,8 +144,7 @@ public:
   void on(take_snapshot& m, instant, outbox& out) {
     if (failed_)
       return;
-    if (const auto until = sums_ && m.can_wait ? sums_->doubted_until() : log_index{};
-        until.value > 0)
+    if (const auto until = m.can_wait ? sums_.doubted_until() : log_index{}; until.value > 0)
       return out.tell(not_written{.waits_for = until});
     auto good = checks_ ? checks_->run(*machine_) : expected<void>{};
     if (good && m.members.content)
@@ -144,12 +154,8 @@ public:
     const auto why = thrown_by([&] { take({at_, stamp_, std::move(m.members), true}, out); });
     if (why)
       out.tell(not_written{*why});
-    else if (sums_ && sums_->mark_snapshot())
-      out.tell(node_event{.what = node_event::kind::snapshot_warning,
-                          .index = at_.index,
-                          .detail
-                          = "this snapshot makes the changed replies final, so the previous "
-                            "build can no longer repair this node"});
+    else
+      sums_.mark_snapshot();
   }
 
   /// Undoes the changes of an entry that threw, by replaying the earlier entries without notifying
@@ -181,14 +187,14 @@ public:
   }
 
   void on(ask_replica& m, instant now, outbox& out) {
-    if (wire::is_watch(m.body))
+    if (wire::is_watch(m.body) && state_ != trust::wrong)
       feed_.ask(std::move(m), at_.index, now, out);
     else if (now > m.expires)
       refuse(m.id, {errc::timed_out, "the state machine was busy until the deadline"}, out);
+    else if (failed_ && (m.at_least > at_.index || state_ == trust::wrong))
+      refuse(m.id, {errc::machine_stopped, failed_->why}, out);
     else if (m.at_least <= at_.index && state_ != trust::torn)
       line_up(m, now, out);
-    else if (m.at_least > at_.index && failed_)
-      refuse(m.id, {errc::machine_stopped, failed_->why}, out);
     else if (m.until <= now)
       refuse_late(m, out);
     else if (waiting_.size() >= waiting_max)
@@ -198,13 +204,27 @@ public:
   }
 
   void on(compare_digests& m, instant, outbox& out) {
+    if ((state_ == trust::wrong && !is_outvoted_) || sums_.doubted_until() != log_index{})
+      return; // the sums of a doubtful replay must stop no other member
     digests_compared result{
         .peer = m.peer, .difference = digests_.compare(m.peer, m.theirs.sums, m.theirs.is_reply)};
+    if (protocol_ >= detail::proofs_since)
+      result.proofs = digests_.pairs(m.theirs.sums);
     if (m.theirs.sums.empty())
-      result.own.sums = digests_.sample();
+      result.own.sums = digests_.sample(m.repeats);
     else if (!m.theirs.is_reply)
       result.own = {.is_reply = true, .sums = digests_.matching(m.theirs.sums)};
     out.tell(std::move(result));
+  }
+
+  /// Drops the marks, because they would stop a build that replays the log correctly.
+  void on(distrust_state& m, instant now, outbox& out) {
+    if (failed_)
+      return;
+    is_outvoted_ = true;
+    sums_ = detail::reply_sums{};
+    stop_serving(at_.index.next(), m.why, out);
+    answer_ready(now, out);
   }
 
   /// Ends the wait of queries whose time is up.
@@ -225,15 +245,16 @@ public:
     if (told_ == at_.index)
       return;
     told_ = at_.index;
-    out.tell(applied_through{at_.index, next_tick()});
+    out.tell(applied_through{at_.index, next_tick(), purged_at_});
   }
 
   /// Continues the log at `at` without entries in between. A recovered cluster begins this way.
-  void skip_to(log_position at) {
+  void skip_to(log_position at, log_time stamp) {
     UNDERSTUDY_ASSERT(at.index > at_.index && at.term >= at_.term,
                       "the log position only increases");
     at_ = at;
     digests_ = applied_digests{at.index, digests_.shared_sum()};
+    machine_->note_restore({at.index, at.term, stamp});
   }
 
   /// Removes the cause of the next entry, which has stopped a cluster, from the state. This changes
@@ -260,7 +281,7 @@ public:
 
   [[nodiscard]] replica_counters counters() const {
     return {.watchers = feed_.waiting(),
-            .machine_version = knows_,
+            .machine_version = blank_->kind().structures.is_sole ? version_ : knows_,
             .failed_entry = failed_ ? failed_->index : log_index{},
             .founded_at = founded_at_,
             .has_one_version = blank_->kind().common_from > 0,
@@ -303,8 +324,9 @@ private:
   /// The consistency of the state machine with the log.
   enum class trust : std::uint8_t {
     sound,
-    torn, ///< the state machine threw halfway
-    lost, ///< the rebuild has failed, or a snapshot for which the state had to make space
+    torn,  ///< the state machine threw halfway
+    lost,  ///< the rebuild has failed, or a snapshot for which the state had to make space
+    wrong, ///< its replies differ from those that callers got
   };
 
   /// The memory of one session's consecutive replies in a batch, which are dropped together.
@@ -315,24 +337,39 @@ private:
 
   void apply(const entry& e, outbox& out) {
     UNDERSTUDY_ASSERT(e.what, "an entry has a payload");
-    if (sums_)
-      sums_->begin_entry();
+    const wire::detail::canonical_encoding replies{protocol_ >= detail::proofs_since};
+    const auto protocol_before = protocol_;
+    sums_.begin_entry();
     auto result = std::visit([&](const auto& what) { return carry_out(what, e, out); }, *e.what);
     if (const auto ended = sessions_.take_ended(); !ended.empty())
       end_sessions(ended, e, out);
     if (failed_)
       return;
+    if (const auto found = sums_.end_entry(e.index))
+      return stop_serving(e.index, changed_replay(*found), out);
     at_ = e.position();
     stamp_ = e.stamp;
     digests_.complete(e);
-    if (const auto found = sums_ ? sums_->end_entry(e.index) : std::nullopt)
-      out.tell(digests_compared{.difference = found});
-    if (const auto* c = e.as<configuration_ptr>();
-        c && (*c)->protocol_version >= stored_digests_since && !digests_.shared_sum())
+    if (restarts_digests(e, protocol_before))
       digests_ = applied_digests{e.index, 0};
     if (answers_)
       outcomes_.push_back(
           {.index = e.index, .result = std::move(result), .applied_by = applied_by(e)});
+  }
+
+  [[nodiscard]] bool restarts_digests(const entry& e, std::uint32_t protocol_before) const {
+    if (e.as<configuration_ptr>())
+      return (protocol_ >= stored_digests_since && !digests_.shared_sum())
+             || (protocol_ >= detail::proofs_since && protocol_before < detail::proofs_since);
+    const auto* s = e.as<understudy::settle>();
+    return s && s->session == s->restart_sums && protocol_ >= detail::proofs_since;
+  }
+
+  [[nodiscard]] static std::string changed_replay(const divergence& found) {
+    return "this build has replayed " + detail::entries_of(found)
+           + " with other replies than their callers got. Start the previous build, and change a "
+             "rule of apply only with a new version. If the change is harmless, start once with "
+             "--accept-replay";
   }
 
   /// Returns the index of the entry that applied the command which `e` names, or 0.
@@ -349,9 +386,11 @@ private:
       return sessions_.conclude(std::move(what), c, e.stamp);
     auto reply = run(c, e);
     auto carried = machine_->take_carried();
+    if (carried && carried->is_idle && protocol_ >= detail::proofs_since)
+      carried.reset(); // the build before the combined machine has the same digest
     digests_.add(digest_with(reply, carried, what.digest));
-    if (sums_ && reply)
-      sums_->add(*reply, carried);
+    if (reply)
+      sums_.add(*reply, carried);
     if (!reply && reply.error().code == errc::rejected)
       return sessions_.record_refusal(what, c, e.stamp, reply.error().detail);
     if (!reply) {
@@ -386,7 +425,7 @@ private:
   }
 
   expected<bytes> carry_out(const configuration_ptr& c, const entry& e, outbox& out) {
-    if (auto done = use_version(c->machine_version); !done) {
+    if (auto done = use_versions(*c); !done) {
       stop(e.index, done.error().detail, done.error().code == errc::machine_stopped, out);
       return tl::unexpected{done.error()};
     }
@@ -411,8 +450,26 @@ private:
     return sessions_.keep(k, e.stamp);
   }
 
-  expected<bytes> carry_out(const understudy::settle& s, const entry& e, outbox&) {
-    return sessions_.settle(s, e.stamp);
+  expected<bytes> carry_out(const understudy::settle& s, const entry& e, outbox& out) {
+    if (protocol_ >= detail::proofs_since && s.session == s.compare_states)
+      digest_state_at(e.index, out);
+    if (protocol_ >= detail::proofs_since
+        && (s.session == s.compare_states || s.session == s.restart_sums))
+      return {};
+    if (s.session != s.all_sessions || sessions_.protocol() < detail::purges_since)
+      return sessions_.settle(s, e.stamp);
+    sessions_.purge({s.number.value});
+    feed_.history().purge({s.number.value});
+    purged_at_ = e.index;
+    return {};
+  }
+
+  void digest_state_at(log_index index, outbox& out) const {
+    digest_state job{index};
+    static_cast<void>(thrown_by([&] { job.write = machine_->freeze(); })); // a snapshot reports it
+    if (job.write)
+      return out.tell(std::move(job));
+    storage::detail::tell_digest({index, [this](auto& to) { machine_->save(to); }}, out);
   }
 
   expected<bytes> carry_out(const expire_sessions&, const entry& e, outbox&) {
@@ -427,10 +484,10 @@ private:
     }
     notify("expire", {.cause = change_cause::deadline}, e, out, [&](const applied_at& at) {
       auto results = machine_->expire(at);
-      if (results)
+      if (results) {
         digests_.add(digest_of(results->view()));
-      if (results && sums_)
-        sums_->add(*results);
+        sums_.add(*results);
+      }
       return results;
     });
     return {};
@@ -495,6 +552,7 @@ private:
   void tell_application(applied_command& change, const bytes& body) {
     if (!on_applied_)
       return;
+    const wire::detail::canonical_encoding outside_of_the_log{false};
     // The application may keep the change, which would keep whole frames and blocks without copies.
     change.body = bytes{body.view()};
     if (change.reply.size() <= bytes_pool::run_bytes_max)
@@ -540,29 +598,36 @@ private:
     }
   }
 
-  /// Switches the state machine to the version that the cluster uses from this entry on.
-  expected<void> use_version(std::uint32_t version) {
-    if (version > knows_)
-      return unknown_version(version);
-    const auto before = std::exchange(version_, version);
-    if (before == version)
-      return {};
-    if (at_.index != log_index{}) // a new cluster keeps the initial state with all its fields
-      if (const auto why = thrown_by([&] { reset_unused_fields(machine_, *blank_, before); }))
-        return fail(errc::machine_stopped, "the snapshot for a new version threw: " + *why);
-    return tell_version(*machine_, version);
+  /// Switches the state machine to the versions that the cluster uses from this entry on.
+  expected<void> use_versions(const configuration& in) {
+    if (auto good = check_versions(in); !good)
+      return good;
+    const auto before = std::exchange(version_, in.machine_version);
+    const auto reset = [&] { reset_unused_fields(machine_, *blank_, before, protocol_); };
+    // A new cluster keeps the initial state with all its fields.
+    if (const auto why
+        = before != version_ && at_.index != log_index{} ? thrown_by(reset) : std::nullopt)
+      return fail(errc::machine_stopped, "the snapshot for a new version threw: " + *why);
+    return tell_versions([&] {
+      if (before != version_)
+        machine_->use_version(version_);
+      protocol_ = in.protocol_version;
+      machine_->use_protocol(protocol_);
+    });
   }
 
-  [[nodiscard]] static expected<void> tell_version(machine_port& machine, std::uint32_t version) {
-    if (const auto why = thrown_by([&] { machine.use_version(version); }))
+  template <class Step> [[nodiscard]] static expected<void> tell_versions(Step step) {
+    if (const auto why = thrown_by(step))
       return fail(errc::machine_stopped, "use_version threw: " + *why);
     return {};
   }
 
-  [[nodiscard]] tl::unexpected<failure> unknown_version(std::uint32_t version) const {
-    return fail(errc::version_unsupported, "the cluster uses version " + std::to_string(version)
-                                               + " of the machine, and this build knows "
-                                               + std::to_string(knows_));
+  [[nodiscard]] expected<void> check_versions(const configuration& in) const {
+    if (in.machine_version <= knows_)
+      return detail::check_recorded_numbers(blank_->kind().structures, in);
+    return fail(errc::version_unsupported,
+                "the cluster uses version " + std::to_string(in.machine_version)
+                    + " of the machine, and this build knows " + std::to_string(knows_));
   }
 
   /// Stops applying before an entry. Reports the outcomes of earlier entries first.
@@ -571,8 +636,10 @@ private:
     if (torn)
       state_ = trust::torn;
     failed_ = machine_failed{.index = before,
-                             .why = "before entry " + std::to_string(before.value) + ": " + why,
-                             .torn = torn};
+                             .why = detail::cause_text::before_entry + std::to_string(before.value)
+                                    + ": " + why,
+                             .torn = torn,
+                             .is_wrong = state_ == trust::wrong};
     out.tell(*failed_);
     views_.refuse(before, {errc::machine_stopped, failed_->why});
     feed_.end({errc::machine_stopped, failed_->why}, at_.index, out);
@@ -583,17 +650,20 @@ private:
     });
   }
 
+  void stop_serving(log_index before, const std::string& why, outbox& out) {
+    state_ = trust::wrong;
+    stop(before, why, false, out);
+    views_.withdraw({errc::machine_stopped, failed_->why});
+  }
+
   // -- snapshots ---------------------------------------------------------------------------------
 
   /// Freezes the state for the snapshot writer, or else encodes it here.
   void take(snapshot_head head, outbox& out) const {
     std::shared_ptr<snapshot_draft> draft = drafts_ ? drafts_(head) : nullptr;
-    const auto& members = head.members.content;
-    const auto protocol = members ? members->protocol_version : protocol_newest;
     if (auto state = machine_->freeze())
-      return out.tell(
-          write_down{std::move(head), image_of(std::move(state), protocol), std::move(draft)});
-    const auto write = [&](wire::output_archive& to) { write_image(to, protocol); };
+      return out.tell(write_down{std::move(head), image_of(std::move(state)), std::move(draft)});
+    const auto write = [&](wire::output_archive& to) { write_image(to); };
     if (draft) {
       storage::encode_image(write, *draft);
       return out.tell(write_down{.head = std::move(head), .draft = std::move(draft)});
@@ -610,19 +680,19 @@ private:
       to(*sum);
   }
 
-  void write_image(wire::output_archive& to, std::uint32_t protocol = protocol_newest) const {
+  void write_image(wire::output_archive& to) const {
     write_head(to);
-    storage::detail::write_loadable(protocol, to, [this](auto& into) { machine_->save(into); });
+    storage::detail::write_loadable(to, [this](auto& into) { machine_->save(into); });
   }
 
   /// Returns a function that writes an image of the current state, even after later entries.
   [[nodiscard]] std::function<void(wire::output_archive&)>
-  image_of(std::function<void(wire::output_archive&)> state, std::uint32_t protocol) const {
+  image_of(std::function<void(wire::output_archive&)> state) const {
     wire::output_archive first;
     write_head(first);
-    return [head = first.take(), state = std::move(state), protocol](wire::output_archive& to) {
+    return [head = first.take(), state = std::move(state)](wire::output_archive& to) {
       to.write(head.view().data(), head.size());
-      storage::detail::write_loadable(protocol, to, state);
+      storage::detail::write_loadable(to, state);
     };
   }
 
@@ -631,18 +701,20 @@ private:
   expected<void> restore(const snapshot& image) {
     if (!image.intact())
       return fail(errc::undecodable, "its digest is wrong");
-    const auto in_use = image.members.content ? image.members.content->machine_version : 1;
-    if (in_use > knows_)
-      return unknown_version(in_use);
+    const auto in_use
+        = image.members.content ? image.members.content : std::make_shared<const configuration>();
+    if (auto good = check_versions(*in_use); !good)
+      return good;
     std::uint32_t version = 0;
     log_position at;
     log_time stamp;
     session_table sessions;
     std::optional<std::uint64_t> sum;
-    auto machine = blank_->copy();
-    if (in_use > 1)
-      if (auto told = tell_version(*machine, in_use); !told)
-        return told;
+    std::unique_ptr<machine_port> machine;
+    const auto begin
+        = [&] { machine = blank_->copy_in(in_use->machine_version, in_use->protocol_version); };
+    if (auto told = tell_versions(begin); !told)
+      return told;
     if (image.size() > beside_state_bytes_max) {
       replace_machine(blank_->copy());
       state_ = trust::lost;
@@ -662,11 +734,13 @@ private:
     sessions_ = std::move(sessions);
     replace_machine(std::move(machine));
     state_ = trust::sound;
-    version_ = in_use;
+    version_ = in_use->machine_version;
+    protocol_ = in_use->protocol_version;
     feed_.history().skip(at_.index);
     digests_ = applied_digests{at_.index, sum};
-    if (sums_)
-      sums_->continue_at(at_.index);
+    sums_.continue_at(at_.index);
+    applied_command gap{.index = at_.index, .stamp = stamp_, .cause = change_cause::gap};
+    tell_application(gap, {});
     return {};
   }
 
@@ -678,7 +752,7 @@ private:
   // -- queries -----------------------------------------------------------------------------------
 
   [[nodiscard]] expected<bytes> run_query(const bytes& body, bool wants_news) const {
-    if (state_ == trust::lost)
+    if (state_ == trust::lost || state_ == trust::wrong)
       return fail(errc::machine_stopped, failed_->why);
     const read_at at{at_.index, stamp_, cluster_};
     expected<bytes> result;
@@ -749,11 +823,13 @@ private:
   applied_hook on_applied_;
   std::uint32_t knows_;       ///< newest state machine version of this build
   std::uint32_t version_ = 1; ///< state machine version that the cluster uses
+  std::uint32_t protocol_ = 1;
   log_position at_;
   log_time stamp_;
   cluster_id cluster_;
   instant founded_at_;
   log_index told_; ///< index of the last `applied_through` notice
+  log_index purged_at_;
   std::vector<outcome> outcomes_;
   std::uint32_t copies_ = 1;
   bool answers_ = false; ///< callers wait here for the outcomes of the current batch
@@ -766,7 +842,8 @@ private:
   change_feed feed_;
   draft_maker drafts_;
   applied_digests digests_;
-  std::optional<detail::reply_sums> sums_; ///< only for a node with a directory
+  detail::reply_sums sums_;
+  bool is_outvoted_ = false; ///< `distrust_state` has stopped it
   std::shared_ptr<const detail::state_checks> checks_;
   detail::view_publisher views_;
 };

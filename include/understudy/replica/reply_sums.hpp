@@ -4,8 +4,8 @@
 /// \file
 /// Finds a build that replays the log with other replies than the node has given before.
 ///
-/// The sums of applied_digests.hpp cannot serve here. They belong to the protocol, and depend on
-/// the order of an unordered container, which differs after a snapshot is loaded.
+/// The sums of applied_digests.hpp cannot serve here. Before `proofs_since` they depend on the
+/// order of an unordered container, which differs after a snapshot is loaded.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
@@ -59,6 +59,9 @@ public:
   /// Leaves out the reasons for which carried commands were refused.
   void add(const bytes& reply, const std::optional<carried_commands>& carried) {
     add(carried ? carried->verdicts : reply);
+    if (carried && carried->is_idle)
+      offsets_.sole
+          += term_of(digest_of(reply.view())) - term_of(digest_of(carried->verdicts.view()));
     if (carried)
       for (const auto& one : carried->applied)
         add(one.reply);
@@ -72,9 +75,9 @@ public:
     const auto own = std::exchange(last_, marks_[next_++]);
     const auto gap = last_.sum - own.sum;
     const auto other = std::exchange(offsets_, {});
-    if (!std::exchange(has_base_, true) || gap == 0 || gap == other.exact || gap == other.orderless)
+    if (!std::exchange(has_base_, true) || gap == 0 || gap == other.exact || gap == other.orderless
+        || gap == other.sole)
       return std::nullopt;
-    has_changed_ = true;
     return divergence{{}, marks_[next_ - 2].index.next(), index};
   }
 
@@ -87,21 +90,16 @@ public:
     has_base_ = next_ > 0 && marks_[next_ - 1].index == index;
     last_ = has_base_ ? marks_[next_ - 1] : digest_sum{index, 0};
     offsets_ = {};
-    has_changed_ = false;
   }
 
   /// Returns the entry before which a snapshot could make a changed reply final, or 0.
   [[nodiscard]] log_index doubted_until() const {
-    if (has_changed_)
-      return log_index{UINT64_MAX};
     return next_ < marks_.size() ? marks_.back().index : log_index{};
   }
 
-  /// Returns true if the snapshot makes a changed reply final.
-  bool mark_snapshot() {
+  void mark_snapshot() {
     if (add_last(marks_))
       next_ = marks_.size();
-    return std::exchange(has_changed_, false);
   }
 
   /// Gives `to` the marks for the next run.
@@ -116,6 +114,7 @@ private:
   struct sum_offsets {
     std::uint64_t exact = 0;     ///< it has encoded no unordered container
     std::uint64_t orderless = 0; ///< it has counted the discarded bytes too, as release 0.8.0 does
+    std::uint64_t sole = 0;      ///< it has had the adopted member as its only state machine
   };
 
   [[nodiscard]] std::uint64_t term_of(std::uint64_t digest) const {
@@ -134,7 +133,6 @@ private:
   std::vector<digest_sum> marks_; ///< ascending, and never empty
   std::size_t next_ = 0;          ///< the position of the first mark after `last_`
   bool has_base_ = true;          ///< `last_` continues the sum of the mark before `next_`
-  bool has_changed_ = false;      ///< a mark after the newest snapshot has another sum
   digest_sum last_;
   sum_offsets offsets_;
   std::uint64_t unordered_ = 0;

@@ -104,6 +104,17 @@ public:
     end_ = std::max(end_, below_);
   }
 
+  /// Deletes the replies of the entries up to `through`, and all reasons. Their numbers stay used.
+  void purge(log_index through) {
+    for (auto& one : ring_) {
+      if (one.reply.empty() || one.index > through)
+        continue;
+      stored_bytes_ -= std::exchange(one.reply, {}).size();
+      if (one.what == stored_reply::kind::applied)
+        one.what = stored_reply::kind::too_large;
+    }
+  }
+
   template <class Archive> void save(Archive& archive) const {
     std::vector<std::pair<request_number, stored_reply>> kept;
     for (auto number = below_; number < end_; ++number)

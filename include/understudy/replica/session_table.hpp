@@ -137,6 +137,12 @@ public:
     return fail(errc::not_applied);
   }
 
+  /// Deletes the stored replies up to an index. A retry then fails with `reply_too_large`.
+  void purge(log_index through) {
+    for (auto& one : sessions_)
+      one.second.replies.purge(through);
+  }
+
   /// Opens the portable session `id`.
   [[nodiscard]] expected<bytes> open(session_id id, log_time stamp) {
     if (open_count() >= rules_.sessions_max)

@@ -20,20 +20,18 @@ namespace understudy {
 /// Gives all fields that are newer than `in_use` their initial values, by reading a snapshot of
 /// `machine` into a copy of `blank`. Throws what the state machine throws.
 inline void reset_unused_fields(std::unique_ptr<machine_port>& machine, const machine_port& blank,
-                                std::uint32_t in_use) {
+                                std::uint32_t in_use, std::uint32_t protocol) {
   storage::detail::null_sink nowhere;
   wire::output_archive probe{nowhere};
   const auto save = [&](wire::output_archive& to) {
-    storage::detail::write_loadable(protocol_newest, to, [&](auto& into) { machine->save(into); });
+    storage::detail::write_loadable(to, [&](auto& into) { machine->save(into); });
   };
   save(probe);
   if (!probe.skipped_fields())
     return;
   const auto image = storage::encode_image(save);
   wire::input_archive from{image.view()};
-  auto fresh = blank.copy();
-  if (in_use > 1)
-    fresh->use_version(in_use);
+  auto fresh = blank.copy_in(in_use, protocol);
   storage::detail::read_state(from, [&] {
     fresh->load(from);
     machine = std::move(fresh);

@@ -65,6 +65,12 @@ public:
       shelf_->refuse(from, std::move(why));
   }
 
+  /// Fails all waits, and the queries of the newest view.
+  void withdraw(failure why) const {
+    if (shelf_)
+      shelf_->withdraw(std::move(why));
+  }
+
 private:
   std::shared_ptr<view_shelf> shelf_;
   interval lag_max_{0};

@@ -28,7 +28,8 @@ namespace understudy::detail {
 /// The position and age of a copy. It is separate, so that the raft core never destroys a copy.
 struct copy_date {
   const read_at at;
-  std::atomic<instant> fresh_at{}; ///< the copy has all entries that were committed by this time
+  std::atomic<instant> fresh_at{};   ///< the copy has all entries that were committed by this time
+  std::atomic<bool> is_wrong{false}; ///< its state machine has given wrong replies
 };
 
 /// A copy of a state machine after a complete entry.
@@ -80,7 +81,8 @@ public:
   /// Waits up to `limit` of real time for a copy with the entry `index`.
   [[nodiscard]] expected<copy_ptr> wait_for(log_index index, interval limit) const {
     const auto end = end_of_wait(std::chrono::steady_clock::now(), limit);
-    const auto is_there = [&] { return newest_ && newest_->date->at.index >= index; };
+    const auto is_there
+        = [&] { return newest_ && !newest_->date->is_wrong && newest_->date->at.index >= index; };
     const auto is_refused = [&] { return refusal_ && index >= refusal_->from; };
     std::unique_lock lock{mutex_};
     changed_.wait_until(lock, end, [&] { return is_there() || is_refused(); });
@@ -128,6 +130,12 @@ public:
       refusal_ = refused_waits{from, std::move(why)};
     }
     changed_.notify_all();
+  }
+
+  void withdraw(failure why) {
+    if (const auto copy = newest())
+      copy->date->is_wrong = true;
+    refuse({}, std::move(why));
   }
 
   /// Updates the age of the newest copy. It never waits for a reader.

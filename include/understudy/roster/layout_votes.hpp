@@ -13,6 +13,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/member_name.hpp>
+#include <understudy/roster/structure_check.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/layout.hpp>
 
@@ -26,13 +27,6 @@
 #include <vector>
 
 namespace understudy::detail {
-
-/// Returns the layout of a build, for the versions that a cluster uses.
-[[nodiscard]] inline recorded_layout layout_for(const configuration& in,
-                                                const wire::detail::build_types& own) {
-  return in.protocol_version >= command_counts_since ? own.record_in(in.machine_version)
-                                                     : own.layout_in(in.machine_version);
-}
 
 [[nodiscard]] inline std::optional<std::uint64_t> layout_vote_of(const configuration& in,
                                                                  member_id who) {
@@ -138,6 +132,8 @@ namespace understudy::detail {
                                                 std::uint32_t version, const configuration& in) {
   if (auto good = own.check(in.layout); !good)
     return tl::unexpected{std::move(good.error())};
+  if (auto good = check_numbers(own, in); !good)
+    return good;
   if (!own.list || own.overrides || version <= in.machine_version)
     return {};
   const auto recorded = recorded_commands(in).size();
@@ -164,7 +160,7 @@ namespace understudy::detail {
 [[nodiscard]] inline expected<configuration> with_drafts(configuration next, const member& who,
                                                          const recorded_layout& declared) {
   constexpr std::size_t drafts_max = 1'024;
-  if (next.protocol_version < layouts_since || declared.version <= next.machine_version)
+  if (declared.version <= next.machine_version)
     return fail(errc::version_not_in_use, "the drafts are not for a later version");
   const auto drafts = wire::decode<std::vector<std::uint64_t>>(declared.types.view());
   if (!drafts || drafts->size() > drafts_max || !std::ranges::is_sorted(*drafts)
@@ -186,7 +182,7 @@ namespace understudy::detail {
 /// withdraws its drafts.
 [[nodiscard]] inline expected<configuration> with_layout_vote(configuration next, member_id who,
                                                               const recorded_layout& own) {
-  if (next.protocol_version < layouts_since || own.version != next.machine_version)
+  if (own.version != next.machine_version)
     return fail(errc::version_not_in_use, "the layout is not for the versions in use");
   if (own.types.size() > recorded_layout::bytes_max)
     return fail(errc::too_large, "the layout has more than 256 KiB");
@@ -195,9 +191,7 @@ namespace understudy::detail {
   });
   if (own == next.layout)
     return next;
-  layout_vote vote{who, own.digest};
-  if (next.protocol_version >= command_counts_since)
-    vote.commands = wire::detail::commands_in(own);
+  const layout_vote vote{who, own.digest, wire::detail::commands_in(own)};
   // A member that lags repeats its vote. The order by id keeps that from appending an entry.
   next.layout_votes.insert(std::ranges::lower_bound(next.layout_votes, who, {}, &layout_vote::who),
                            vote);

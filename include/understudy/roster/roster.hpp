@@ -4,8 +4,9 @@
 /// \file
 /// Changes configurations with pure functions, which return a new configuration or an error.
 ///
-/// A change of the roster keeps the voters, and a change of the voters keeps the roster. The raft
-/// core decides when a change may start (M1). These functions decide on the result.
+/// A change of the roster keeps the voters. A change of the voters keeps the roster, except for the
+/// pins of `pin_in_memory`. The raft core decides when a change may start (M1). These functions
+/// decide on the result.
 
 #include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
@@ -67,13 +68,15 @@ inline constexpr std::size_t zone_name_limit = 63;
   return {};
 }
 
-/// Removes the zones and the layout from a configuration whose protocol version lacks them. The
-/// members declare both once the cluster uses a newer version.
-inline void fit_to_protocol(configuration& in) {
-  if (in.protocol_version < zones_since)
-    in.drop_zones();
-  if (in.protocol_version < layouts_since)
-    in.layout = {};
+/// Returns the error for a request that has to wait until `in.awaits_raise()` is false.
+[[nodiscard]] inline failure awaited_raise(const configuration& in) {
+  const auto oldest = std::to_string(protocol_oldest);
+  return {errc::busy, "the cluster uses protocol version " + std::to_string(in.protocol_version)
+                          + ", but this release serves from version " + oldest
+                          + " on. The leader raises it after its replay, unless it reports a "
+                            "changed rule or runs an earlier release. "
+                            "To raise it anyway, run nodectl use-protocol "
+                          + oldest};
 }
 
 /// Returns true if `in` records that `id` has left the roster.
@@ -98,15 +101,6 @@ inline void fit_to_protocol(configuration& in) {
   return found == in.members.end() ? nullptr : &*found;
 }
 
-/// Returns the error for a request that needs `version` of the protocol, which `who` lacks.
-[[nodiscard]] inline failure lacks_protocol(const configuration& in, const member& who,
-                                            std::uint32_t version) {
-  return {errc::version_unsupported, label_of(in, who.id)
-                                         + " knows the protocol only up to version "
-                                         + std::to_string(who.protocol_version) + ", not "
-                                         + std::to_string(version) + ": update the node first"};
-}
-
 /// Returns true if the next incarnation of `who` must be pinned too. In older protocol versions any
 /// pin may be temporary.
 [[nodiscard]] inline bool has_lasting_pin(const configuration& in, const member& who) {
@@ -128,6 +122,22 @@ inline void fit_to_protocol(configuration& in) {
 
 namespace detail {
 
+/// Returns true if only members with a directory may get a seat, because all voters have one.
+[[nodiscard]] inline bool seats_need_directories(const configuration& in) {
+  return in.protocol_version >= durable_seats_since && !in.voters.empty()
+         && std::ranges::none_of(in.members,
+                                 [&](const member& m) { return !m.durable && has_vote(in, m.id); });
+}
+
+/// Pins the members without a directory if the seats need one. With seats, such members could form
+/// a majority, and acknowledge a write that is on no disk.
+[[nodiscard]] inline configuration pin_in_memory(configuration next) {
+  if (seats_need_directories(next))
+    for (auto& m : next.members)
+      m.pinned = m.pinned || (!m.durable && m.status == standing::present);
+  return next;
+}
+
 /// Returns how often `half` contains `id`.
 [[nodiscard]] inline auto times_in(const std::vector<member_id>& half, member_id id) {
   return std::ranges::count(half, id);
@@ -145,16 +155,6 @@ namespace detail {
   if (m.protocol_version == 0 || m.machine_version == 0)
     return fail(errc::invalid_option, "protocol_version and machine_version must not be 0");
   return validate_zone(m.zone);
-}
-
-/// Returns an error if a change cannot put `zone` into the configuration.
-[[nodiscard]] inline expected<void> can_name(const configuration& in, std::string_view zone) {
-  if (in.protocol_version >= zones_since)
-    return validate_zone(zone);
-  return fail(errc::version_not_in_use, "zones need version " + std::to_string(zones_since)
-                                            + " of the protocol, but the cluster uses version "
-                                            + std::to_string(in.protocol_version)
-                                            + ": raise the version first");
 }
 
 /// Returns an error if a build that knows `version` is too old for the state machine in use.
@@ -209,13 +209,12 @@ namespace detail {
   entered.pin_is_temporary = entered.stopping = false;
   if (entered.entered == log_index{})
     entered.entered = at;
-  fit_to_protocol(next);
   return next;
 }
 
-inline void set_pin(const configuration& in, member& who, bool pinned, bool is_temporary) {
+inline void set_pin(member& who, bool pinned, bool is_temporary) {
   who.pinned = pinned;
-  who.pin_is_temporary = pinned && is_temporary && in.protocol_version >= lasting_pins_since;
+  who.pin_is_temporary = pinned && is_temporary;
 }
 
 /// Returns the member of `next` that a change applies to.
@@ -232,10 +231,6 @@ inline void set_pin(const configuration& in, member& who, bool pinned, bool is_t
   if (!who)
     return tl::unexpected{who.error()};
   if (what.stopping) {
-    if (next.protocol_version < stop_marks_since)
-      return fail(errc::version_not_in_use, "the mark of a stop needs version "
-                                                + std::to_string(stop_marks_since)
-                                                + " of the protocol");
     (*who)->stopping = *what.stopping;
     return next;
   }
@@ -246,7 +241,7 @@ inline void set_pin(const configuration& in, member& who, bool pinned, bool is_t
     count_zone_failure(next, **who, *what.failed_at);
   (*who)->status = what.status;
   if (what.by_operator)
-    set_pin(next, **who, true, true);
+    set_pin(**who, true, true);
   return next;
 }
 
@@ -266,7 +261,7 @@ inline void set_pin(const configuration& in, member& who, bool pinned, bool is_t
   if (auto good = knows_enough(next, what.who, found->machine_version); !good)
     return tl::unexpected{good.error()};
   found->status = standing::present;
-  set_pin(next, *found, false, false);
+  set_pin(*found, false, false);
   std::rotate(found, found + 1, next.members.end());
   return next;
 }
@@ -276,8 +271,12 @@ inline void set_pin(const configuration& in, member& who, bool pinned, bool is_t
   auto who = subject(next, what.who);
   if (!who)
     return tl::unexpected{who.error()};
+  if (!what.pinned && !what.is_temporary && !(*who)->durable && seats_need_directories(next))
+    return fail(errc::invalid_option,
+                label_of(next, what.who)
+                    + " has no directory, but all voters have one: restart it with a directory");
   if (!what.is_temporary || !has_lasting_pin(next, **who)) // an operator's pin outlasts a leave
-    set_pin(next, **who, what.pinned, what.is_temporary);
+    set_pin(**who, what.pinned, what.is_temporary);
   return next;
 }
 
@@ -319,11 +318,6 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                                      log_index) {
   if (auto good = validate(what.rules); !good)
     return tl::unexpected{good.error()};
-  if (what.rules.keep_seats > next.rules.keep_seats && next.protocol_version < quick_seats_since)
-    return fail(errc::version_not_in_use,
-                "keep_seats needs version " + std::to_string(quick_seats_since)
-                    + " of the protocol. The cluster uses version "
-                    + std::to_string(next.protocol_version) + ", in which voters keep their seats");
   next.rules = what.rules;
   return next;
 }
@@ -375,14 +369,14 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
     return next;
   if (auto good = check_drafts(next, what.version); !good)
     return tl::unexpected{std::move(good.error())};
-  if (next.protocol_version >= command_counts_since)
-    next.layout_votes.clear(); // they lack the commands of the new version
+  next.layout_votes.clear(); // they lack the commands of the new version
   next.machine_version = what.version;
   return next;
 }
 
 /// Evicted members count too. Their votes may still be needed, and they could store no more
-/// entries.
+/// entries. Each member counts as knowing `protocol_oldest`, because an absent member can return
+/// only with a build that does.
 [[nodiscard]] inline expected<configuration> changed(configuration next,
                                                      const use_protocol_version& what, log_index) {
   if (what.version < next.protocol_version)
@@ -390,13 +384,23 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                           + std::to_string(next.protocol_version)
                                           + " of the protocol and cannot return to version "
                                           + std::to_string(what.version));
-  for (const auto& m : next.members)
+  for (auto& m : next.members) {
+    m.protocol_version = std::max(m.protocol_version, protocol_oldest);
     if (m.protocol_version < what.version)
-      return tl::unexpected{lacks_protocol(next, m, what.version)};
+      return fail(errc::version_unsupported,
+                  label_of(next, m.id) + " knows the protocol only up to version "
+                      + std::to_string(m.protocol_version) + ", not " + std::to_string(what.version)
+                      + ": update the node first");
+  }
   if (what.version > protocol_newest) // the roster may still show the leader's previous release
     return fail(errc::version_unsupported, "the leader knows the protocol only up to version "
                                                + std::to_string(protocol_newest));
-  next.protocol_version = protocol_to_use(what.version);
+  if (next.protocol_version < structures_follow_since && what.version >= structures_follow_since) {
+    next.numbers = {next.machine_version, what.numbers};
+    std::erase_if(next.numbers.rows,
+                  [&](const auto& row) { return row.cluster > next.machine_version; });
+  }
+  next.protocol_version = what.version;
   return next;
 }
 
@@ -405,7 +409,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   auto who = subject(next, what.who);
   if (!who)
     return tl::unexpected{who.error()};
-  if (auto good = can_name(next, what.zone); !good)
+  if (auto good = validate_zone(what.zone); !good)
     return tl::unexpected{good.error()};
   (*who)->zone = what.zone;
   return next;
@@ -414,10 +418,19 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 /// The zone needs no member, because it may be away.
 [[nodiscard]] inline expected<configuration> changed(configuration next,
                                                      const prefer_leader_zone& what, log_index) {
-  if (auto good = can_name(next, what.zone); !good)
+  if (auto good = validate_zone(what.zone); !good)
     return tl::unexpected{good.error()};
   next.leader_zone = what.zone;
   return next;
+}
+
+/// Returns true if `what` may change a configuration that awaits its raise. A member may declare
+/// its build, because the leader of an earlier release raises the version only after that.
+[[nodiscard]] inline bool may_precede_raise(const roster_change& what) {
+  if (const auto* build = std::get_if<declare_versions>(&what))
+    return build->protocol_version != declare_versions::of_layout;
+  const auto* use = std::get_if<use_protocol_version>(&what);
+  return use != nullptr && use->version >= protocol_oldest;
 }
 
 } // namespace detail
@@ -431,12 +444,15 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 /// - `removed`: the member is not in the roster, or has left it.
 /// - `overloaded`: the roster is full.
 /// - `version_unsupported`: the member's build is too old.
-/// - `version_not_in_use`: the protocol version in use lacks zones, or the mark of a stop.
+/// - `busy`: `base` awaits its raise.
 /// - `invalid_option`: the change would remove a mark or drop a voter, the settings are invalid, or
 ///   a version is older than the one in use.
 [[nodiscard]] inline expected<configuration> apply(const configuration& base,
                                                    const roster_change& what, log_index at) {
-  return std::visit([&](const auto& one) { return detail::changed(base, one, at); }, what);
+  if (base.awaits_raise() && !detail::may_precede_raise(what))
+    return tl::unexpected{awaited_raise(base)};
+  return std::visit([&](const auto& one) { return detail::changed(base, one, at); }, what)
+      .map(detail::pin_in_memory);
 }
 
 /// Returns `base` with a joint change to new voters (§6): J(old, new). A quorum is then a majority
@@ -475,7 +491,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 [[nodiscard]] inline configuration finish_joint(configuration base) {
   UNDERSTUDY_ASSERT(base.joint(), "only a joint configuration can be finished");
   base.outgoing.clear();
-  return base;
+  return detail::pin_in_memory(std::move(base));
 }
 
 /// Rolls back a joint change: only the old half remains.
@@ -483,7 +499,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   UNDERSTUDY_ASSERT(base.joint(), "only a joint configuration can be rolled back");
   base.voters = std::move(base.outgoing);
   base.outgoing.clear();
-  return base;
+  return detail::pin_in_memory(std::move(base));
 }
 
 /// Returns the errors in a configuration that no log may ever contain (I6); empty if it is valid.
@@ -515,10 +531,6 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                     + " of the state machine, which is in use");
   if (in.machine_version == 0)
     found.push_back("machine_version must not be 0");
-  if (in.protocol_version < zones_since && in.mentions_zones())
-    found.push_back("zones are named, but the protocol version in use lacks them");
-  if (in.protocol_version < stop_marks_since && std::ranges::any_of(in.members, &member::stopping))
-    found.push_back("a stop is marked, but the protocol version in use lacks that mark");
   if (in.voters.empty())
     found.push_back("the configuration has no voters");
   for (const auto* half : {&in.voters, &in.outgoing}) {

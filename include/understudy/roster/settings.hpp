@@ -7,6 +7,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/setting_table.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 
 #include <string>
 #include <utility>
@@ -36,7 +37,8 @@ namespace understudy {
   for (const auto& wanted : values) {
     const auto* row = find_setting(wanted.name);
     if (!row)
-      return fail(errc::invalid_option, "there is no setting '" + wanted.name.substr(0, 80) + "'");
+      return fail(errc::invalid_option,
+                  "there is no setting '" + understudy::detail::cut_text(wanted.name, 80) + "'");
     std::visit([&]<class T>(T settings::* field) { base.*field = static_cast<T>(wanted.value); },
                row->field);
     if (row->value_in(base) != wanted.value)

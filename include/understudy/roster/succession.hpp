@@ -219,7 +219,9 @@ template <class PassedOver, class Ready>
   if (who->status == standing::evicted)
     return "was evicted";
   if (who->pinned)
-    return "is pinned as a listener";
+    return who->durable || !detail::seats_need_directories(in)
+               ? "is pinned as a listener"
+               : "is pinned as a listener, because it has no directory";
   if (who->stopping)
     return "has announced a stop";
   const auto seating = seats(in);

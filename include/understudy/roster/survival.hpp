@@ -93,10 +93,4 @@ template <class Predicate>
                        is_spread ? "restart or replace " + silent : detail::remedy_for_spread(in)};
 }
 
-/// Returns the report of a node that names a zone, in a cluster whose protocol version lacks zones.
-[[nodiscard]] inline zone_survival survival_without_protocol() {
-  return {false, "the cluster ignores zones",
-          "update all nodes, and use version " + std::to_string(zones_since) + " of the protocol"};
-}
-
 } // namespace understudy

@@ -19,6 +19,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy::security {
 
@@ -49,6 +50,9 @@ public:
   /// Returns the HMAC of `parts`, which also covers their boundaries. Fails with `not_trusted` if
   /// OpenSSL lacks HMAC-SHA256.
   [[nodiscard]] expected<mac> sign(std::initializer_list<std::span<const std::byte>> parts) const;
+
+  /// Returns the keys that the same text gives with each kind of line end, and without a final one.
+  [[nodiscard]] std::vector<cluster_key> with_any_line_ends() const;
 
 private:
   explicit cluster_key(std::shared_ptr<const secret> key) : key_{std::move(key)} {}

@@ -57,6 +57,29 @@ UNDERSTUDY_SEAM expected<cluster_key> cluster_key::from(secret key) {
   return cluster_key{std::make_shared<const secret>(std::move(key))};
 }
 
+UNDERSTUDY_SEAM std::vector<cluster_key> cluster_key::with_any_line_ends() const {
+  constexpr std::byte carriage_return{'\r'}, line_feed{'\n'};
+  auto text = key_->view();
+  while (!text.empty() && (text.back() == carriage_return || text.back() == line_feed))
+    text = text.first(text.size() - 1);
+  std::vector<cluster_key> all;
+  for (const bool has_returns : {false, true})
+    for (const bool ends_line : {false, true}) {
+      secret other{2 * text.size() + 2};
+      std::size_t size = 0;
+      for (std::size_t i = 0; i < text.size() + (ends_line ? 1 : 0); ++i) {
+        const auto next = i < text.size() ? text[i] : line_feed;
+        if (next == line_feed && has_returns)
+          other.writable()[size++] = carriage_return;
+        if (next != carriage_return)
+          other.writable()[size++] = next;
+      }
+      other.cut(size);
+      all.push_back(cluster_key{std::make_shared<const secret>(std::move(other))});
+    }
+  return all;
+}
+
 UNDERSTUDY_SEAM expected<mac>
 cluster_key::sign(std::initializer_list<std::span<const std::byte>> parts) const {
   const detail::clean_errors scope;

@@ -11,6 +11,7 @@
 #include <understudy/http/port_options.hpp>
 #include <understudy/json/service_description.hpp>
 #include <understudy/observe/metric.hpp>
+#include <understudy/service/authorize.hpp>
 
 #include <concepts>
 #include <functional>
@@ -109,7 +110,8 @@ struct admin_options {
   /// An operator has asked the node to leave. Do that, and call `report_leave`. Empty: the port
   /// drains, and makes the node leave.
   std::function<void()> on_leave = {};
-  std::function<void()> on_failure = {}; ///< a port no longer accepts connections
+  std::function<void()> on_failure
+      = {}; ///< a port no longer accepts connections, or a route is unsafe
   web::event_log log{web::level::warning};
 
   /// The result of `describe`. Without it, the ports know only the ready-made structures.
@@ -117,6 +119,9 @@ struct admin_options {
   /// The requests that the second port takes as JSON, such as `place`, `stock.get` or
   /// `order/cancel`. It streams the topics of `/topics/news` or `/topics/room/*`.
   std::vector<std::string> offers = {};
+  /// Decides each call of an offer and each topic of a stream, in place of the port's token. The
+  /// port calls it only while the application is ready.
+  web::authorizer authorize = {};
 };
 
 } // namespace understudy

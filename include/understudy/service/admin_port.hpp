@@ -28,6 +28,7 @@ namespace understudy {
 namespace web {
 
 /// Returns the response for an error, with its status and its certainty, for a `route_handler`.
+/// It leaves out the private parts of the text, which the port logs.
 [[nodiscard]] UNDERSTUDY_SEAM http_answer failure_response(const failure& why);
 
 } // namespace web
@@ -57,6 +58,8 @@ public:
 
   /// Adds a route to the second port, until the next `serve` or `detach`. A `path` that ends with
   /// `*` is a prefix. The probes and the offered requests go first, and then the earliest route.
+  /// Beyond loopback, a route needs a token file or `checks_callers`, or the port calls
+  /// `on_failure`.
   void route(std::string method, std::string path, web::route_handler handler,
              web::route_options options = {});
   /// Returns the streams of the `topics` in the member with this number; 0: the state machine.
@@ -82,7 +85,7 @@ public:
   /// Replies to the operators that have asked the node to leave.
   void report_leave(const expected<leave_result>& how);
 
-  /// Reads the certificates and the tokens again, and logs the results. An invalid file changes
+  /// Reads the certificates and the tokens again, and logs the results. An invalid file adds
   /// nothing. Returns false if the ports have no files. The port also does this by itself when a
   /// file changes.
   bool reload();

@@ -41,8 +41,15 @@ struct admin_port::parts {
     probes.awaits_route = std::bind_front(&parts::awaits_route, this);
     probes.takes_cookies = [this](const web::http_request& asked) {
       const auto* own = served ? served->handler_for(asked) : nullptr;
-      return own && own->options.takes_cookies;
+      return own ? own->options.takes_cookies : is_decided(asked);
     };
+    probes.methods_of = [this](const web::http_request& asked) {
+      const auto own = served ? served->handlers.methods_of(asked) : "";
+      const auto offer = offered.methods_of(asked);
+      return offer.empty() || (asked.path == "/" && !own.empty()) ? own : offer;
+    };
+    probes.scrapers = &admin.secrets;
+    probes.insecure = admin.insecure = options.insecure;
   }
   parts(const parts&) = delete;
   parts& operator=(const parts&) = delete;
@@ -127,12 +134,17 @@ struct admin_port::parts {
     port.start(std::move(rules), pass_on, trouble, [this] { return cluster(); });
   }
 
-  /// Returns true for the live page of the second port, and for a route that checks its callers.
+  [[nodiscard]] bool is_decided(const web::http_request& asked) const {
+    return options.authorize && offered.is_offer(asked);
+  }
+
+  /// Returns true for the live page of the second port, and if the application checks the caller.
   [[nodiscard]] bool is_open(const web::http_request& asked, bool is_upload) const {
     if (const auto* own = served ? served->handler_for(asked) : nullptr)
       return own->options.checks_callers;
-    return options.routes && !is_upload && asked.path == "/ui"
-           && (asked.method == "GET" || asked.method == "HEAD");
+    return is_decided(asked)
+           || (options.routes && !is_upload && (asked.path == "/ui" || asked.path == "/ui/")
+               && (asked.method == "GET" || asked.method == "HEAD"));
   }
 
   [[nodiscard]] bool awaits_route(const web::http_request& asked) const {
@@ -147,7 +159,7 @@ struct admin_port::parts {
   /// A handler can hold a reply, which keeps its node and its connection.
   void drop_routes() const {
     if (served)
-      served->handlers.clear();
+      served->drop_routes();
   }
 
   void leave() {
@@ -233,15 +245,18 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of,
       to.refused_renewals.emplace_back("http");
     if (all.admin.secrets.renewal_is_refused())
       to.refused_renewals.emplace_back("admin");
+    for (const auto& [name, port] : {std::pair{"http", &all.probes}, {"admin", &all.admin}})
+      to.invalid_token_files.emplace_back(name, port->secrets.has_invalid_tokens());
   };
   const web::route_context in{std::move(of), all.loop, all.probes.counters, add_dates,
                               add_certificates};
   all.loop.call([&] { // only the loop knows that none of its tasks is using the previous node
     all.wish.reset();
     all.drop_routes();
-    all.served = in.body ? std::make_shared<web::served_node>(in, all.options, all.wish,
-                                                              all.news->events, api, all.offered)
-                         : nullptr;
+    all.served
+        = in.body ? std::make_shared<web::served_node>(in, all.options, all.wish, all.news->events,
+                                                       api, all.offered, all.probes.guard())
+                  : nullptr;
     web::served_node::watch_readiness(all.served);
   });
 }
@@ -249,7 +264,17 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of,
 UNDERSTUDY_SEAM void admin_port::route(std::string method, std::string path,
                                        web::route_handler handler, web::route_options options) {
   parts_->loop.call([&] {
-    if (parts_->served)
+    const auto& all = parts_->options;
+    if (!options.checks_callers && parts_->probes.guard().is_exposed
+        && all.probe_access.token_file.empty()) {
+      all.log.line(
+          web::level::error, "can_not_start",
+          {{"detail", "the route " + path + " would be open to other hosts at " + all.probes
+                          + "; set --http-token-file, or checks_callers if the handler "
+                            "authenticates its callers (--insecure admits all peers)"}});
+      if (all.on_failure)
+        all.on_failure();
+    } else if (parts_->served)
       parts_->served->handlers.add(std::move(method), std::move(path), std::move(handler), options);
     else
       parts_->options.log.warn("route_ignored", "the route " + path + " was added before serve");
@@ -282,6 +307,13 @@ UNDERSTUDY_SEAM void admin_port::drop_routes() {
 
 UNDERSTUDY_SEAM web::http_answer web::failure_response(const failure& why) {
   return error_answer(why);
+}
+
+UNDERSTUDY_SEAM web::http_answer web::decision::error(const char* name, std::string reason) {
+  auto answer = error_answer(name, std::move(reason));
+  if (answer.status == 401)
+    answer.headers.emplace_back("WWW-Authenticate", "Bearer");
+  return answer;
 }
 
 UNDERSTUDY_SEAM void admin_port::answer(web::http_request asked, web::http_reply reply) const {

@@ -11,6 +11,7 @@
 #include <understudy/recovery/piped_backup.hpp>
 #include <understudy/recovery/rebuild.hpp>
 #include <understudy/service/crash_reporter.hpp>
+#include <understudy/service/data_place.hpp>
 #include <understudy/service/process.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/transport/tcp_network.hpp>
@@ -43,7 +44,7 @@ namespace understudy::detail {
     replica state{what.machine().machine};
     done = data.and_then([&](const remains& all) {
       return rebuild(all, backup_name(o.verify), state, "state", {}, o.node.accept_types,
-                     check_of_kinds(o));
+                     check_of_kinds(o), o.node.accept_replay);
     });
   });
   if (done)
@@ -52,7 +53,7 @@ namespace understudy::detail {
   return done;
 }
 
-/// Adds the description and the metrics of the application to the options.
+/// Adds the description and the metrics of the application to the options, and the directory.
 [[nodiscard]] inline expected<void> complete(service_options& options, const application& what) {
   if (!options.admin.api.machine)
     options.admin.api = what.outline;
@@ -63,7 +64,9 @@ namespace understudy::detail {
     kept->append_to(all);
     return all;
   };
-  return web::detail::check_description(options.admin.api, what.outline);
+  return web::detail::check_description(options.admin.api, what.outline).and_then([&] {
+    return complete_data_place(options);
+  });
 }
 
 /// Returns the previous limit. The default of 1,024 open files is for programs that use select(2).

@@ -5,9 +5,11 @@
 /// Serves the routes of the admin port that show and change the data of any service.
 
 #include <understudy/admin/admin_api.hpp>
+#include <understudy/core/causes.hpp>
 #include <understudy/json/catalog.hpp>
 #include <understudy/json/mail_json.hpp>
 #include <understudy/json/state_reader.hpp>
+#include <understudy/json/structure_rules.hpp>
 #include <understudy/service/admin_options.hpp>
 #include <understudy/service/history_pages.hpp>
 #include <understudy/service/json_calls.hpp>
@@ -17,6 +19,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -70,7 +73,15 @@ public:
        "streams the events of a topic", {.gives = "events", .headers = {"Last-Event-ID"}}},
       {"POST", "/admin/raise-kinds", false, "", to(&data_routes::raise_kinds),
        "`member`, `version`, `timeout`",
-       "allows a version of the kinds that all hosts know", {.required = {"version"}}}};
+       "allows a version of the kinds that all hosts know", {.required = {"version"}}},
+      {"POST", "/admin/drop-replies", false, "", to(&data_routes::drop_replies),
+       "`member`, `from`, `answers_through`, `timeout`",
+       "deletes a batch of the stored replies of named actors, for `nodectl purge`"},
+      {"POST", "/admin/purge", false, "", to(&data_routes::purge), "`through`, `timeout`",
+       "deletes the stored replies of commands up to an index, and makes all nodes drop their logs",
+       {.required = {"through"}}},
+      {"POST", "/admin/compare", false, "", to(&data_routes::compare), "`timeout`",
+       "makes all members compare their states at one entry, and returns its index"}};
     // clang-format on
   }
 
@@ -99,8 +110,18 @@ private:
     if (entry && entry->needs_actor())
       return reply(error_answer("invalid_option",
                                 entry->name + " needs the name of its actor: use nodectl send"));
-    if (admits(entry, asked, reply))
-      node_.call(*entry, asked, reply);
+    if (!admits(entry, asked, reply))
+      return;
+    const auto own_name = std::string_view{entry->name}.substr(entry->name.find('.') + 1);
+    if (entry->structure != "mailboxes"
+        || !is_among(own_name, {"erase_aside", "erase_actors", "list_requests", "list_delayed"}))
+      return node_.call(*entry, asked, reply);
+    node_.call(*entry, asked, [this, reply](http_answer got) {
+      reply(got.status != 200 ? got : or_internal_error([&] {
+        got.body = mail_json(all_, parse_json_tree(got.body).value()) + '\n';
+        return got;
+      }));
+    });
   }
 
   void tell(const http_request& asked, const http_reply& reply) {
@@ -134,9 +155,9 @@ private:
       return false;
     // Other bodies may have secrets, or data that must be erasable.
     if (entry->encode(asked.body))
-      log(rest_of(asked), entry->structure == "mailboxes"
-                              ? asked.body
-                              : std::to_string(asked.body.size()) + " bytes");
+      log(entry->logged_as(rest_of(asked)), entry->structure == "mailboxes"
+                                                ? asked.body
+                                                : std::to_string(asked.body.size()) + " bytes");
     return true;
   }
 
@@ -174,14 +195,15 @@ private:
       return reply(error_answer(state.error(), may_be_retry(asked)));
     // The state may have secrets, or data that must be erasable.
     log("set-state", rest_of(asked) + ", " + std::to_string(asked.body.size()) + " bytes");
-    namespace refusal = understudy::detail::version_refusal;
+    namespace refusal = understudy::detail::cause_text;
     const auto too_new = error_answer("version_not_in_use",
                                       "'" + state->newest + "' is an added field: the state"
                                           + refusal::needs + std::to_string(state->version)
                                           + refusal::needs_raise + " with nodectl finish-update");
     const auto explain = [reply, too_new](const http_answer& got) {
       const bool is_too_new
-          = got.status != 200 && got.body.find(refusal::needs_raise) != std::string::npos;
+          = got.status != 200
+            && understudy::detail::cause_of(got.body) == understudy::detail::cause::needs_kinds;
       reply(is_too_new ? too_new : got);
     };
     ask_mailboxes("set_state", fields, asked, explain,
@@ -243,6 +265,47 @@ private:
     const auto version = asked.parameter("version").value_or("");
     log("raise-kinds", version);
     ask_mailboxes("raise_version", {{"version", version}}, asked, reply);
+  }
+
+  void drop_replies(const http_request& asked, const http_reply& reply) {
+    ask_mailboxes("drop_replies",
+                  {{"from", value_of(asked, "from").value_or("0")},
+                   {"answers_through", value_of(asked, "answers_through").value_or("0")}},
+                  asked, reply);
+  }
+
+  void purge(const http_request& asked, const http_reply& reply) {
+    call_parameters parameters{asked};
+    const auto through = parse_number<std::uint64_t>(parameters.text("through").value_or(""));
+    const auto limit = parameters.limit();
+    if (!through)
+      parameters.refuse("the parameter through must be an index of the log");
+    if (const auto good = parameters.finish(); !good)
+      return reply(error_answer(good.error()));
+    log("purge", std::to_string(*through));
+    append("purge", {settle::all_sessions, {*through}}, limit, reply);
+  }
+
+  void compare(const http_request& asked, const http_reply& reply) {
+    call_parameters parameters{asked};
+    const auto limit = parameters.limit();
+    if (const auto good = parameters.finish(); !good)
+      return reply(error_answer(good.error()));
+    append("compare", {settle::compare_states}, limit, reply);
+  }
+
+  /// See `settle`. Before the switch, such an entry finds no session, and changes nothing.
+  void append(const std::string& name, settle what, interval limit, const http_reply& reply) {
+    node_.send(what, limit, [name, reply](const expected<understudy::reply>& got) {
+      if (got)
+        reply({.body = dump({{"done", name}, {"index", got->index.value}})});
+      else if (got.error().code == errc::session_unknown)
+        reply(error_answer("version_not_in_use", name
+                                                     + " needs protocol version 12: update all "
+                                                       "nodes, and run nodectl finish-update"));
+      else
+        reply(error_answer(got.error()));
+    });
   }
 
   [[nodiscard]] expected<catalog_entry> request_of(const catalog::named_member& boxes,

@@ -27,10 +27,12 @@ namespace understudy::detail {
   outlines_by_kind kinds;
   for (const auto& one : o.admin.api.kinds)
     kinds.emplace(one.name, one.types);
-  return o.admin.api.check_of_kinds(kinds, all->mailboxes.front().number);
+  return o.admin.api.check_of_kinds(kinds, all->mailboxes.front().number,
+                                    !o.node.monitor.kinds.empty());
 }
 
-/// Keeps the service from being ready if its kinds are refused, also without a host.
+/// Keeps the service from being ready if its kinds are refused, also without a host. Throws if
+/// the data belongs to another service, before a host can add its kinds there.
 inline void require_kinds(const state_check& kinds, application_run& run) {
   const auto promise = std::make_shared<std::promise<expected<reply>>>();
   auto result = promise->get_future();
@@ -38,6 +40,8 @@ inline void require_kinds(const state_check& kinds, application_run& run) {
                  {false, [promise](expected<reply>&& got) { promise->set_value(std::move(got)); }});
   const auto got = result.get();
   if (const auto good = got ? kinds.judge(got->body) : expected<void>{}; !good) {
+    if (good.error().code == errc::service_mismatch)
+      throw tl::bad_expected_access<failure>{good.error()};
     const auto refusal
         = std::make_shared<node_guests::condition>([why = good.error().detail] { return why; });
     run.kept.push_back(refusal);
@@ -55,9 +59,9 @@ inline void require_kinds(const state_check& kinds, application_run& run) {
     return made;
   };
   what.start = [own = what.start, kinds](application_run& run) {
+    require_kinds(kinds, run);
     if (own)
       own(run);
-    require_kinds(kinds, run);
   };
   return what;
 }

@@ -59,16 +59,22 @@ public:
     return nullptr;
   }
 
+  /// Returns the methods of the routes with the path of a request.
+  [[nodiscard]] std::string methods_of(const http_request& asked) const {
+    std::string all;
+    for (const auto& one : rows_)
+      if (one.has_path(asked.path))
+        all += (all.empty() ? "" : ", ") + one.method;
+    return all;
+  }
+
   /// Returns false, and keeps `reply`, if no handler has the path.
   bool answer(const http_request& asked, http_reply& reply) const {
     if (const auto* found = find(asked)) {
       call(found->serve, asked, std::move(reply));
       return true;
     }
-    std::string allowed;
-    for (const auto& one : rows_)
-      if (one.has_path(asked.path))
-        allowed += (allowed.empty() ? "" : ", ") + one.method;
+    const auto allowed = methods_of(asked);
     if (!allowed.empty())
       reply(wrong_method(allowed));
     return !allowed.empty();

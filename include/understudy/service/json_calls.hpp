@@ -4,7 +4,7 @@
 /// \file
 /// Sends HTTP requests with JSON bodies to a node, as commands, queries and messages.
 
-#include <understudy/core/passing_refusal.hpp>
+#include <understudy/core/causes.hpp>
 #include <understudy/http/call_parameters.hpp>
 #include <understudy/http/entity_tags.hpp>
 #include <understudy/http/error_answer.hpp>
@@ -84,7 +84,8 @@ public:
          reply = std::move(reply)](const expected<understudy::reply>& got) {
           // The session has stored the refusal, so it holds for all attempts with this number.
           if (!got && got.error().code == errc::overloaded
-              && understudy::detail::reports_full_mailbox(got.error().detail))
+              && understudy::detail::is_lack_of_space(
+                  understudy::detail::cause_of(got.error().detail)))
             return reply(error_answer(got.error()));
           if (!got)
             return reply(to.refusal(got.error()));
@@ -97,13 +98,13 @@ public:
 
   /// Sends a message or a query of a kind.
   void call_actor(const catalog_entry& entry, std::string address, const http_request& asked,
-                  call_parameters parameters, http_reply reply) {
+                  call_parameters parameters, http_reply reply, std::string caller = {}) {
     if (!open_letter_port_)
       parameters.refuse("the service must include named.hpp where it calls describe");
     if (entry.answer)
       ask(entry, std::move(address), asked, parameters, std::move(reply));
     else
-      tell(entry, std::move(address), asked, parameters, std::move(reply));
+      tell(entry, std::move(address), asked, parameters, std::move(reply), std::move(caller));
   }
 
   /// Replies with the events of topics. It reads only the parameters `after` and `lastEventId`.
@@ -173,7 +174,7 @@ private:
         why.detail = "'" + newest_field + "' is an added field: " + why.detail;
       // A stored reply cannot change its text.
       if (why.code == errc::version_not_in_use
-          && why.detail.ends_with(understudy::detail::version_refusal::needs_raise))
+          && understudy::detail::cause_of(why.detail) == understudy::detail::cause::needs_kinds)
         why.detail += " with nodectl finish-update";
       return error_answer(why, is_retry);
     }
@@ -190,7 +191,7 @@ private:
 
   /// With the parameter `delay`, it replies once the message is accepted.
   void tell(const catalog_entry& entry, std::string address, const http_request& asked,
-            call_parameters& parameters, http_reply reply) {
+            call_parameters& parameters, http_reply reply, std::string caller) {
     const bool waits = !parameters.text("delay");
     const auto delay = parameters.pause("delay", std::chrono::days{3'650});
     const auto limit = parameters.limit();
@@ -215,7 +216,8 @@ private:
                        got->index));
     };
     port_of(entry).send({std::move(address), made.data, std::max(made.version, entry.since), delay,
-                         waits, limit, key.value_or(""), entry.types, caller_of(entry, asked)},
+                         waits, limit, key.value_or(""), entry.types, caller_of(entry, asked),
+                         std::move(caller)},
                         in_loop<understudy::reply>(std::move(then)));
   }
 

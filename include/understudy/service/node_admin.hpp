@@ -13,6 +13,7 @@
 #include <understudy/recovery/backup.hpp>
 #include <understudy/service/any_node.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -41,6 +42,11 @@ public:
 
   void journal(interval limit, taker<std::vector<understudy::journal_line>> then) override {
     calls_.journal().then(answer_within(limit, std::move(then)));
+  }
+
+  void bootstrap(interval limit, taker<void> then) override {
+    const auto now = clock::now();
+    try_bootstrap(now + std::min(limit / 2, seeds_limit), now + limit, then);
   }
 
   /// Concurrent requests share one attempt, so that a failure never removes another request's pin.
@@ -125,6 +131,30 @@ private:
   static constexpr interval look_every = std::chrono::milliseconds{5};
   /// A survey waits 500 ms for silent members, and `nodectl top` waits a second for this node.
   static constexpr interval survey_limit = std::chrono::milliseconds{800};
+
+  /// Time for which a bootstrap waits for seeds that have started just before it.
+  static constexpr interval seeds_limit = std::chrono::seconds{5};
+
+  void try_bootstrap(clock::time_point last_try, clock::time_point end, const taker<void>& then) {
+    const auto report = [then](bool exists) {
+      then(exists ? expected<void>{}
+                  : fail(errc::outcome_unknown, "there is no cluster yet, but it may still form"));
+    };
+    const auto proceed = answer_within<bool>(end - clock::now(), [=, this](const auto& taken) {
+      if (taken)
+        await([](const auto& now) { return now.cluster != cluster_id{}; }, end - clock::now(),
+              report);
+      else if (taken.error().code == errc::timed_out)
+        report(false);
+      else if (taken.error().code == errc::no_seed_answers && clock::now() < last_try)
+        loop_.after(10 * look_every, [=, this] { try_bootstrap(last_try, end, then); });
+      else
+        then(fail(errc::rejected, taken.error().detail));
+    });
+    node_.body().bootstrap([on = loop_.executor(), proceed](const expected<bool>& taken) {
+      on([proceed, taken] { proceed(taken); });
+    });
+  }
 
   template <class T> [[nodiscard]] taker<T> answer_within(interval limit, taker<T> then) {
     return loop_.within<expected<T>>(limit, fail(errc::timed_out, "the node did not reply in time"),

@@ -4,19 +4,25 @@
 /// \file
 /// Serves the requests of `admin_options::offers` on the second port, and their OpenAPI document.
 
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/http/http_routes.hpp>
 #include <understudy/http/openapi.hpp>
 #include <understudy/http/session_routes.hpp>
 #include <understudy/json/catalog.hpp>
 #include <understudy/json/schema.hpp>
+#include <understudy/service/call_decider.hpp>
 #include <understudy/service/json_calls.hpp>
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace understudy::web::detail {
+
+/// Decides a call, and then calls the second argument or replies.
+using offer_gate = std::function<void(offered_call, admitted, http_reply)>;
 
 /// It never changes, so any thread may call it.
 class offered_routes {
@@ -61,8 +67,23 @@ public:
     return found ? found->path : std::string_view{};
   }
 
-  /// Returns false, and keeps `reply`, if no route has the path.
-  bool answer(json_calls& node, const http_request& asked, http_reply& reply) const {
+  /// Returns true for the path of a command, a query, a message or a stream.
+  [[nodiscard]] bool is_offer(const http_request& asked) const {
+    const auto* found = route_for(asked);
+    return found && found->serve;
+  }
+
+  /// Returns the methods of the routes with the path of a request.
+  [[nodiscard]] std::string methods_of(const http_request& asked) const {
+    const auto* found = route_for(asked);
+    if (!found)
+      return {};
+    return found->method == "GET" ? "GET, HEAD" : found->method == "POST" ? "POST" : "PUT, DELETE";
+  }
+
+  /// Returns false, and keeps `reply`, if no route has the path. `gate` may be empty.
+  bool answer(json_calls& node, const http_request& asked, http_reply& reply,
+              const offer_gate& gate = {}) const {
     if (empty())
       return false;
     auto to = actor_in(asked);
@@ -73,11 +94,15 @@ public:
       return false;
     if (!found)
       reply(found.error());
+    else if (gate && message != offers_.end())
+      call_if_admitted(node, *message, to.address, asked, std::move(reply), gate);
     else if (message != offers_.end())
       node.call_actor(*message, std::move(to.address), asked, call_parameters{asked},
                       std::move(reply));
     else if ((*found)->serve && (*found)->serve->is == sort::stream)
-      stream(node, *(*found)->serve, asked, std::move(reply));
+      stream(node, *(*found)->serve, asked, std::move(reply), gate);
+    else if (gate && (*found)->serve)
+      call_if_admitted(node, *(*found)->serve, {}, asked, std::move(reply), gate);
     else if ((*found)->serve)
       node.call(*(*found)->serve, asked, std::move(reply));
     else if ((*found)->method != "GET")
@@ -110,14 +135,53 @@ private:
     return nullptr;
   }
 
+  /// `address` is `KIND/NAME`, or empty for a command or a query of the state machine.
+  static void call_if_admitted(json_calls& node, const catalog_entry& entry,
+                               const std::string& address, const http_request& asked,
+                               http_reply reply, const offer_gate& gate) {
+    auto made = entry.encode(asked.body);
+    if (!made)
+      return reply(error_answer(made.error(), may_be_retry(asked)));
+    const auto then = [&node, &entry, address, &asked](std::string caller, http_reply to) {
+      if (entry.needs_actor())
+        node.call_actor(entry, address, asked, call_parameters{asked}, std::move(to),
+                        std::move(caller));
+      else
+        node.call(entry, asked, std::move(to));
+    };
+    gate({.request = asked,
+          .offer = entry.alias(),
+          .name = address.substr(address.find('/') + 1),
+          .type = entry.type,
+          .encoded = std::move(made->data)},
+         then, std::move(reply));
+  }
+
+  /// Asks about each topic in turn, so that a hook for single topics also covers `also`.
+  void admit_topics(std::vector<std::string> left, const http_request& asked, http_reply reply,
+                    const offer_gate& gate, const std::function<void(http_reply)>& then) const {
+    if (left.empty() || !gate)
+      return then(std::move(reply));
+    const auto topic = std::move(left.back());
+    left.pop_back();
+    gate(
+        {.request = asked, .offer = offer_of(topic)->serve->name, .name = topic},
+        [this, left, &asked, &gate, then](const std::string&, http_reply to) {
+          admit_topics(left, asked, std::move(to), gate, then);
+        },
+        std::move(reply));
+  }
+
   /// The topics of one member share their numbers, so one cursor serves them.
   void stream(json_calls& node, const catalog_entry& entry, const http_request& asked,
-              http_reply reply) const {
+              http_reply reply, const offer_gate& gate) const {
     streamed_topics topics{{asked.path.substr(topics_path.size())}};
     std::vector<name_value> doubts; // a topic, and the hint for the case that it does not exist
     doubt_pattern(topics.names[0], doubts);
     http_request rest;
     for (const auto& [name, value] : asked.query) {
+      if (gate && name == "access_token") // an `EventSource` cannot send a header
+        continue;
       if (name != "also") {
         rest.query.emplace_back(name, value);
         continue;
@@ -126,7 +190,7 @@ private:
       if (value.empty())
         continue;
       const auto* offer = offer_of(value);
-      const auto label = "the topic '" + value.substr(0, 80) + "' ";
+      const auto label = "the topic '" + understudy::detail::cut_text(value, 80) + "' ";
       if (!offer)
         return reply(error_answer("no_such_route",
                                   label + "is not offered" + (is_list(value) ? list_hint : "")));
@@ -140,9 +204,15 @@ private:
     }
     if (const auto good = only_parameters(rest, {"after", "also", "lastEventId"}); !good)
       return reply(error_answer(good.error()));
-    // A stream with more topics is refused anyway.
-    doubts.resize(std::min(doubts.size(), understudy::detail::subscription_terms::topics_max));
-    open(node, entry, std::move(topics), std::move(doubts), asked, std::move(reply));
+    const std::set<std::string> distinct{topics.names.begin(), topics.names.end()};
+    constexpr auto topics_max = understudy::detail::subscription_terms::topics_max;
+    if (distinct.size() > topics_max) // the stream refuses that
+      return node.stream(entry, std::move(topics), asked, std::move(reply));
+    doubts.resize(std::min(doubts.size(), topics_max));
+    admit_topics({distinct.begin(), distinct.end()}, asked, std::move(reply), gate,
+                 [&node, &entry, topics, doubts, &asked](http_reply to) {
+                   open(node, entry, topics, doubts, asked, std::move(to));
+                 });
   }
 
   /// Opens the stream, unless one of the doubtful topics does not exist.
@@ -154,8 +224,9 @@ private:
     doubts.pop_back();
     node.check_topic(entry.member, doubt.first, [=, &node, &entry](bool is_missing) {
       if (is_missing)
-        return reply(error_answer("invalid_option", "the topic '" + doubt.first.substr(0, 80)
-                                                        + "' does not exist" + doubt.second));
+        return reply(error_answer("invalid_option",
+                                  "the topic '" + understudy::detail::cut_text(doubt.first, 80)
+                                      + "' does not exist" + doubt.second));
       open(node, entry, topics, doubts, asked, reply);
     });
   }

@@ -21,6 +21,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <filesystem>
 #include <functional>
 #include <future>
 #include <memory>
@@ -189,7 +190,6 @@ private:
     if (made.expect > 0 && !options_.restore.empty()) // the nodes choose the node that restores
       made.restore = options_.restore;
     auto machine = application_.machine();
-    kind_ = &machine.machine->kind();
     const auto started = understudy::start_node(system, std::move(made), std::move(machine));
     return started.map([](const auto& body) { return any_node{body}; });
   }
@@ -241,6 +241,7 @@ private:
         return exit_code::undone;
       }
       const auto now = node.status();
+      follow_bootstrap_file(node, now);
       if (main_.manager.is_there())
         main_.manager.tell_status(understudy::detail::plainly_printed(now));
       if (clock::now() >= advise_at && waits_for_peers(now)) {
@@ -248,7 +249,7 @@ private:
         advise_on_order(now);
       }
       if (now.ready && !runner_.is_called())
-        start_application(node, now);
+        start_application(node);
       else
         take_signal(
             main_.wait(now.ready ? clock::time_point::max() : clock::now() + ready_interval));
@@ -266,10 +267,24 @@ private:
     return fate_->left && !fate_->evicted ? exit_code::left : exit_code::undone;
   }
 
+  /// Takes the file in place of `nodectl bootstrap`, and removes it once the node has a cluster.
+  void follow_bootstrap_file(const any_node& node, const node_status& now) const {
+    const auto path = std::filesystem::path{options_.node.directory} / storage::bootstrap_name;
+    std::error_code unknown;
+    if (!options_.node.monitor.awaits_bootstrap || !std::filesystem::exists(path, unknown))
+      return;
+    if (now.cluster)
+      std::filesystem::remove(path, unknown);
+    else
+      node.body().bootstrap();
+  }
+
   /// Returns true if the node needs other voters or other founders to get its first leader.
   [[nodiscard]] bool waits_for_peers(const node_status& now) const {
     return ((!now.awaited_voters.empty() || now.electing) && !runner_.is_called())
-           || (!now.cluster && options_.node.expect > 1);
+           || (!now.cluster && options_.node.expect > 1
+               && !(options_.node.monitor.awaits_bootstrap
+                    && now.obstacle.code == errc::no_leader));
   }
 
   void advise_on_order(const node_status& now) {
@@ -307,7 +322,7 @@ private:
                      "the node has no certificate or token file to read again");
   }
 
-  void start_application(const any_node& node, const node_status& now) {
+  void start_application(const any_node& node) {
     node.body().guests->set_log([log = main_.log](std::string_view event, std::string_view text) {
       log.warn(event, text);
     });
@@ -317,8 +332,6 @@ private:
         log.line(level::debug, event, all);
       };
     node.body().guests->set_service(std::move(terms));
-    for (const auto& line : kind_->outdated_in(now.machine_version))
-      main_.log.warn("structure_outdated", line);
     runner_.start(application_, node, *port_, [this] {
       const bool continues
           = !is_asked_to_stop() && !main_.has_failed && !fate_->over && !fate_->evicted;
@@ -429,7 +442,6 @@ private:
   application_runner runner_{main_, options_.stop_limit};
   load_state loading_;
   std::shared_ptr<node_fate> fate_; ///< of the node that runs
-  const machine_kind* kind_ = nullptr;
   std::optional<admin_port> port_;
   bool first_life_ = true;
 };

@@ -58,7 +58,7 @@ namespace detail {
     return tl::unexpected{index.error()};
   const auto advice = "set " + o.directory_option + " to an empty directory";
   if (index->value != 0) {
-    if (*index < understudy::begin_of_history({}, {})) // a restore skips all lower indexes
+    if (*index < log_index{recovery_jump_min}) // a restore skips all lower indexes
       return fail(errc::cluster_mismatch, node.directory + " contains the data of a cluster, which "
                                               + o.restore_option + " never replaces; " + advice
                                               + ", or remove " + o.restore_option);

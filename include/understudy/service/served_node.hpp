@@ -10,6 +10,7 @@
 #include <understudy/admin/process_metrics.hpp>
 #include <understudy/admin/status_json.hpp>
 #include <understudy/api/node_guests.hpp>
+#include <understudy/core/public_text.hpp>
 #include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_routes.hpp>
 #include <understudy/http/http_server.hpp>
@@ -52,7 +53,7 @@ class served_node {
 public:
   served_node(const route_context& in, const admin_options& options, leave_wish& wish,
               const event_history& events, const service_description& api,
-              const detail::offered_routes& offered)
+              const detail::offered_routes& offered, const port_guard& guard)
       : node{in.body}, handlers{in.loop.executor()}, context_{in}, options_{options},
         offered_{offered}, calls_{in.body, in.loop, api},
         admin_{node, in.loop, draining_, wish, events},
@@ -61,6 +62,10 @@ public:
         own_{options.routes ? options.routes(in) : nullptr} {
     for (const auto& path : offered.paths()) // a rate needs a sample before the first request
       by_route_.try_emplace(path);
+    if (options.authorize)
+      gate_ = [this, &guard](offered_call call, detail::admitted then, http_reply reply) {
+        authorize(guard, std::move(call), std::move(then), std::move(reply));
+      };
   }
 
   /// This object must exist until it has called `reply`.
@@ -76,7 +81,7 @@ public:
     if (handler)
       handlers.answer(asked, reply);
     else if (is_probe(asked)
-             || !(offered_.answer(calls_, asked, reply) || handlers.answer(asked, reply)))
+             || !(offered_.answer(calls_, asked, reply, gate_) || handlers.answer(asked, reply)))
       answer_built_in(false, asked, std::move(reply));
   }
 
@@ -85,6 +90,12 @@ public:
   [[nodiscard]] const detail::handler_table::row* handler_for(const http_request& asked) const {
     const auto* found = is_probe(asked) ? nullptr : handlers.find(asked);
     return found && (asked.path == "/" || offered_.path_of(asked).empty()) ? found : nullptr;
+  }
+
+  /// Ends all calls of the application's functions, which may refer to its kept objects.
+  void drop_routes() {
+    handlers.clear();
+    has_started_ = false;
   }
 
   /// Returns true while the application starts, and after the end of the node.
@@ -129,6 +140,23 @@ public:
   detail::handler_table handlers;
 
 private:
+  void authorize(const port_guard& guard, offered_call call, detail::admitted then,
+                 http_reply reply) {
+    const auto& asked = call.request;
+    has_started_ = has_started_ || !may_lack_routes();
+    if (!has_started_)
+      return detail::with_retry_event(asked, std::move(reply))(
+          error_answer("not_ready", "the application is not ready", may_be_retry(asked)));
+    // Sessions belong to no caller, so one customer could use up the numbers of another.
+    const bool has_right = guard.has_right(asked);
+    if (!has_right && asked.header("Understudy-Session"))
+      return reply(error_answer("forbidden", "a session needs the token of the port", true));
+    call.has_token = has_right && !options_.probe_access.token_file.empty();
+    call.body = context_.body;
+    detail::open_decision::ask(options_.authorize, call, context_.loop.executor(), std::move(then),
+                               std::move(reply));
+  }
+
   void answer_built_in(bool is_admin, const http_request& asked, http_reply reply) {
     const bool is_state = is_probe(asked) || (asked.method == "GET" && asked.path == "/status");
     if (is_admin || is_state)
@@ -173,7 +201,8 @@ private:
     note_readiness();
     if (const auto now = node.status();
         !now.application_problem.empty()) // it may add the route yet
-      return error_answer("not_ready", now.application_problem, is_retry);
+      return error_answer("not_ready",
+                          understudy::detail::without_exception(now.application_problem), is_retry);
     if (may_lack_routes())
       return error_answer("not_ready", "the node is stopping", is_retry);
     return error_answer("no_such_route",
@@ -216,6 +245,8 @@ private:
   }
 
   std::string metric_errors_;
+  detail::offer_gate gate_;
+  bool has_started_ = false; ///< the application has been ready
   route_context context_;
   detail::counters_by_route by_route_;
   const admin_options& options_;

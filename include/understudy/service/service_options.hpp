@@ -27,6 +27,10 @@ struct service_options {
   tcp_options tcp = {};
   admin_options admin = {}; ///< the service sets `on_leave`, `on_failure` and `log`
 
+  /// The data ends with the process. Otherwise a service without `node.directory` uses `NAME.data`
+  /// in the working directory, or refuses to start if it has a port beyond loopback.
+  bool in_memory = false;
+
   /// The path of a backup, from which an empty directory founds a cluster. A restart resumes that
   /// cluster. With `node.expect`, the nodes choose the node that restores.
   std::string restore = {};

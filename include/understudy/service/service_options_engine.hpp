@@ -6,6 +6,7 @@
 
 #include <understudy/http/port_checks.hpp>
 #include <understudy/service/config_check.hpp>
+#include <understudy/service/data_place.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/transport/node_option_table.hpp>
 
@@ -18,7 +19,7 @@ namespace detail {
 inline constexpr char service_footer[] = R"(
 SIGNALS
   SIGTERM, SIGINT   Fail /readyz for the time --drain, complete open requests, and stop. With
-                    --data the node keeps its seat. Otherwise it leaves the cluster.
+                    --in-memory the node leaves the cluster. Otherwise it stays a member.
   a second signal   Stop the node at once.
   SIGHUP            Read the certificates and tokens now. Changed files are also read without it.
 
@@ -41,6 +42,9 @@ public:
     version = o.version.empty() ? version : o.version;
     for (std::ptrdiff_t at = 0; const auto& one : o.own)
       table.rows.insert(table.rows.begin() + at++, {one, "Application"});
+    table.add("Memory", {{"in-memory", &o.in_memory,
+                          "let the data end with the process. Without this or --data, a node on "
+                          "loopback uses NAME.data, and any other node refuses to start"}});
     table.add(
         "Backups",
         {{"restore", &o.restore, "found a cluster with this backup, if the directory is empty",
@@ -66,19 +70,26 @@ public:
          {"check-config", &only_checks_, "only check the options, files and certificates"}});
   }
 
+  void refuse_as_empty(const std::string& flag) {
+    const auto why = spelled(flag + ": must not be empty; set its variable, or remove the option");
+    if (std::ranges::count(errors, why) == 0)
+      errors.push_back(why);
+  }
+
   /// Without `checks_ports`, the application can still change the ports until they open.
   [[nodiscard]] expected<service_options> finish(bool checks_ports) {
     add_value_warnings();
     for (const auto& one : warnings) // first, because they can explain an error
       web::event_log{o_.log_level}.warn("option_doubtful", one);
-    if (source_of("recover") > source::file
-        && !written.at(table.find("understudy.recover")).values->front().empty())
+    refuse_empty_values();
+    if (source_of("recover") > source::file)
       for (const std::string name : {"found", "expect", "seed"}) // the file is for the other starts
         if (source_of(name) == source::file)
           written.erase(table.find(our_prefix + name));
     if (!set_values() || !o_.verify.empty())
       return outcome(o_);
     refuse_if(source_of("verify") > source::file, "--verify: must not be empty");
+    o_.in_memory = o_.in_memory && source_of("data") <= source_of("in-memory");
     complete_node(false);
     if (!o_.strict || only_checks_) // in the node program, the store reports it with status 3
       check_directory();
@@ -109,6 +120,8 @@ private:
   [[nodiscard]] expected<service_options> check_config() {
     for (const auto& one : complaints_about_files(o_.node, o_.tcp, o_.admin, o_.restore))
       refuse_if(true, one);
+    if (const auto good = check_data_place(o_); !good)
+      errors.push_back(good.error().detail);
     if (!errors.empty())
       return outcome(o_);
     std::cout << "the configuration is valid\n" << std::flush;
@@ -122,15 +135,15 @@ private:
       if (given.from == source::file && std::ranges::any_of(*given.values, has_variable))
         warnings.push_back(given.place + ": " + in_quotes(given.key)
                            + " has ${...}, which a file takes literally; pass the value as a flag");
-    for (const auto& [name, effect] :
-         {std::pair<std::string, std::string>{"data", "the data ends with the process"},
-          {"restore", "no backup is restored"},
-          {"recover", "no data is recovered"},
-          {"seed", "it names no node"}})
+  }
+
+  /// An unset variable in one of these options would lead to an empty cluster.
+  void refuse_empty_values() {
+    for (const std::string name : {"data", "seed", "restore", "recover"})
       if (source_of(name) != source::program
           && std::ranges::all_of(*written.at(table.find(our_prefix + name)).values,
                                  [](const std::string& text) { return text.empty(); }))
-        warnings.push_back(spelled("--" + name + " is empty, so " + effect));
+        refuse_as_empty("--" + name);
   }
 
   void add_port(const std::string& name, std::string& address, web::port_options& o,
@@ -199,7 +212,8 @@ private:
              "--insecure should not be used with --certificate or --cluster-key");
     doubt_if(!tcp.cluster_name.empty() && !tcp.certificates,
              "--cluster-name needs --certificate, because it is a name in certificates");
-    doubt_if(o_.admin.listen.empty() && o_.admin.access != web::port_options{},
+    const web::port_options for_metrics{.read_token_file = o_.admin.access.read_token_file};
+    doubt_if(o_.admin.listen.empty() && o_.admin.access != for_metrics,
              "the options of the admin port need --admin");
     doubt_if(o_.admin.probes.empty()
                  && (o_.admin.routes || o_.admin.probe_access != web::port_options{}),
@@ -233,11 +247,13 @@ UNDERSTUDY_SEAM expected<service_options> service_options_from(caf::actor_system
   detail::service_option_table all{defaults};
   defaults.directory_option = "--data";
   defaults.restore_option = "--restore";
-  for (int at = 2; at < argc; ++at)
-    if (const std::string flag = argv[at - 1];
-        *argv[at] == '\0' && (flag == "--config" || flag == "--config-file"))
-      all.warnings.push_back(flag + " is empty, so it names no file");
-  return all.read(config, argc, argv).and_then([&] { return all.finish(true); });
+  return all.read(config, argc, argv).and_then([&] {
+    for (int at = 2; at < argc; ++at) // the table does not see these, or only the other seeds
+      if (const std::string flag = argv[at - 1];
+          *argv[at] == '\0' && (flag == "--config" || flag == "--config-file" || flag == "--seed"))
+        all.refuse_as_empty(flag);
+    return all.finish(true);
+  });
 }
 
 } // namespace understudy

@@ -5,6 +5,7 @@
 /// Sends the events of topics to an HTTP caller, as server-sent events.
 
 #include <understudy/api/deferred_call.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/fanout/feed/topic_feed.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/event_stream.hpp>
@@ -104,7 +105,7 @@ private:
     const auto number = parse_number<std::uint64_t>(text.substr(dash == text.npos ? 0 : dash + 1));
     if (!cluster || !number)
       return bad_parameter(source + " must be now, oldest, a number or the id of an event, but is '"
-                           + text.substr(0, 80) + "'");
+                           + understudy::detail::cut_text(text, 80) + "'");
     return want{std::move(topic), topic_cursor{{*number}, {*cluster}}};
   }
 

@@ -41,7 +41,7 @@ ask_inside(const node_body& body, Handle member_handles::* whom, failure otherwi
   return result;
 }
 
-/// Calls `look(const monitor&)` in the monitor's actor.
+/// Calls `look(monitor&)` in the monitor's actor.
 template <class Result, class Look>
 [[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look,
                                                         result_taker<Result> then) {
@@ -49,7 +49,7 @@ template <class Result, class Look>
       body, &member_handles::monitor, {errc::stopped, "the node is stopped"},
       [&](auto slot) {
         return monitor_control{look_from_outside{[slot = std::move(slot), look = std::move(look)](
-                                                     const monitor& m) { slot->answer(look(m)); }}};
+                                                     monitor& m) { slot->answer(look(m)); }}};
       },
       std::move(then));
 }
@@ -280,6 +280,11 @@ UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
     close();
   else
     detail::after_endings(system, *endings, interval::max(), close);
+}
+
+UNDERSTUDY_SEAM void node_body::bootstrap(result_taker<bool> then) const {
+  static_cast<void>(detail::ask_monitor<bool>(
+      *this, [](monitor& m) { return m.bootstrap().map([] { return true; }); }, std::move(then)));
 }
 
 UNDERSTUDY_SEAM void node_body::announce_stop() const {

@@ -14,6 +14,7 @@
 #include <understudy/raft/core.hpp>
 #include <understudy/recovery/backup.hpp>
 #include <understudy/recovery/core_remains.hpp>
+#include <understudy/recovery/sum_file.hpp>
 #include <understudy/wire/watch.hpp>
 
 #include <chrono>
@@ -34,16 +35,20 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
   const auto slot = std::make_shared<result_slot<remains>>(
       failure{errc::stopped, "the node is stopped"}, std::move(then));
   auto result = slot->future();
+  const auto now = body.newest();
   const auto look = [slot, finish, system = &body.system, self = body.id(),
+                     marks
+                     = now->shared->sums ? now->shared->sums->offered() : std::vector<digest_sum>{},
                      service = body.kind().service](const raft_core& core) {
     auto found = std::make_shared<unread_remains>(remains_of(core, self));
     found->known.service = service;
+    found->known.marks = marks;
     found->known.taken = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
     run_in_thread(*system, [slot, finish, found = std::move(found)] {
       slot->answer(std::invoke(finish, std::exchange(*found, {})));
     });
   };
-  if (const auto now = body.newest(); !now->shared->closed)
+  if (!now->shared->closed)
     post_from_outside(now->engine->core, core_control{core_look_from_outside{look}});
   return result;
 }
@@ -73,7 +78,8 @@ public:
       return fail(errc::stale, "this node has not applied entry " + std::to_string(newest->value)
                                    + " yet; take the backup from another node");
     return await(node_.open_remains()).and_then([&](remains all) {
-      return backup_of(std::move(all), *newest);
+      const auto marked = all.marks.empty() ? log_index{} : all.marks.back().index;
+      return backup_of(std::move(all), std::max(*newest, marked));
     });
   }
 

@@ -28,6 +28,7 @@
 #include <understudy/recovery/remains.hpp>
 #include <understudy/replica/view_publisher.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/structure_check.hpp>
 #include <understudy/start/last_place.hpp>
 #include <understudy/start/start_notes.hpp>
 #include <understudy/storage/any_store.hpp>
@@ -129,7 +130,8 @@ struct node_start {
                     .seed = random.next(),
                     .log = o.log,
                     .voters = std::move(voters),
-                    .timing = o.timing};
+                    .timing = o.timing,
+                    .kinds = o.accept_types ? std::vector<std::string>{} : o.monitor.kinds};
   if (start.returning)
     wish.former_address = start.returning->self.address;
   if (auto read = read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish); !read)
@@ -145,8 +147,7 @@ struct node_start {
     return {};
   if (!o.network)
     start.self.address = start.returning->self.address;
-  return check_move(*start.returning, start.self.address,
-                    !o.directory.empty() && start.self.protocol_version >= starts_shown_since);
+  return check_move(*start.returning, start.self.address, !o.directory.empty());
 }
 
 [[nodiscard]] inline store_opener opener_of(const node_options& o) {
@@ -203,6 +204,23 @@ inline void follow(const start_plan& plan, node_options& o) {
   }
 }
 
+/// Keeps a node whose types no new cluster may record from founding one. A cluster of its seeds may
+/// have recorded them already, so it can still join.
+[[nodiscard]] inline expected<void> check_founding(node_options& o) {
+  const recorded_layout nothing;
+  const bool may_found = (o.found || o.expect > 0) && o.restore.empty();
+  const auto good = may_found ? o.monitor.types.check_clocks(&nothing) : expected<std::string>{};
+  if (good)
+    return {};
+  if (o.seeds.empty())
+    return tl::unexpected{good.error()};
+  o.found = false;
+  o.expect = 0;
+  if (o.log)
+    o.log(log_prefix(o.name) + "this node joins, but founds no cluster: " + good.error().detail);
+  return {};
+}
+
 [[nodiscard]] expected<node_start> begin_node(node_options& o, random_source& random,
                                               caf::actor_system& system,
                                               std::uint32_t machine_version, std::string service,
@@ -233,7 +251,8 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   if (auto good = validate(o, start.self, supposed); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (!start.self.durable) {
-    if (auto done = connect(o, random, system, start); !done)
+    if (auto done = check_founding(o).and_then([&] { return connect(o, random, system, start); });
+        !done)
       return tl::unexpected<failure>{std::move(done.error())};
     return start;
   }
@@ -258,6 +277,10 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   auto good = validate(o, start.self, start.returning);
   if (const auto roster = newest_configuration(start.found).content; good && roster)
     good = check_build(o.monitor.types, machine_version, *roster); // the monitor warns
+  else if (good)
+    good = check_founding(o);
+  if (good)
+    good = check_numbers_in_log(o.monitor.types, start.found.entries);
   if (good)
     good = connect(o, random, system, start, plan->voters);
   // If its certificate lacks the name in the roster, the node enters again under its new name.
@@ -297,8 +320,10 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
 refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
                  const machine_port& machine, std::shared_ptr<const state_checks> checks,
                  random_source& random) {
-  refounding_hooks hooks{
-      .on_loading = o.on_loading, .accept_types = o.accept_types, .checks = std::move(checks)};
+  refounding_hooks hooks{.on_loading = o.on_loading,
+                         .accept_types = o.accept_types,
+                         .checks = std::move(checks),
+                         .accept_replay = o.accept_replay};
   if (founder.self.durable)
     hooks.open_store = [&] {
       return open_for_recovery(o, {.newcomer = founder.identity(),

@@ -118,18 +118,14 @@ start_member_actors(caf::actor_system& system, node_actors& all,
       options.watch_reserve_bytes};
   state.check_before_snapshots(what.checks);
   state.use_clock([&clock = system.clock()] { return clock.now(); });
-  std::shared_ptr<sum_file> sums;
-  if (!options.directory.empty()) {
-    sums = std::make_shared<sum_file>(start.self.id, options.directory);
-    state.compare_replay(sums->read());
-  }
+  if (!options.directory.empty() && !options.accept_replay)
+    state.compare_replay(shared->sums->read());
   auto keeper = join<replica>(
-      all,
-      what.spawn_keeper(system,
-                        std::make_shared<keeper_task>(keeper_task{
-                            shared, std::move(state),
-                            threads.has_loop() ? start.network.poll_limit : interval{0}, sums}),
-                        detached));
+      all, what.spawn_keeper(system,
+                             std::make_shared<keeper_task>(keeper_task{
+                                 shared, std::move(state),
+                                 threads.has_loop() ? start.network.poll_limit : interval{0}}),
+                             detached));
   join<snapshot_writer>(all,
                         spawn_actor<shell<snapshot_writer>>(
                             system, detached, shared,
@@ -140,7 +136,7 @@ start_member_actors(caf::actor_system& system, node_actors& all,
   join<store_reader, directory_keeper>(
       all, spawn_actor<shell<store_reader, directory_keeper>>(
                system, detached, shared, store_reader{},
-               directory_keeper{start.self.id, options.directory, start.old_log, sums}));
+               directory_keeper{start.self.id, options.directory, start.old_log, shared->sums}));
   join<log_writer<any_store>, log_writer_actor::farewells>(
       all, spawn_actor<log_writer_actor>(system, detached, shared,
                                          log_writer<any_store>{std::move(*start.store)}));
@@ -164,6 +160,9 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   options.core.asks_to_lead_alone = !options.recover;
   options.core.machine_freezes = kind.can_freeze;
   options.monitor.election_timeout = options.core.election_timeout_max;
+  options.monitor.accepts_replay = options.accept_replay && !options.recover;
+  if (!kind.can_freeze)
+    options.monitor.compare_states_every = {};
   options.monitor.encode_silence = kind.encode_silence;
   options.monitor.restore = read_offer(options, kind.service);
   options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
@@ -185,9 +184,9 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->views = lives->views();
   shared->kind = &kind;
   shared->checks = what.checks;
+  shared->sums = std::make_shared<sum_file>(self.id, options.directory);
   shared->accepts_types = options.accept_types;
   shared->election_timeout = options.core.election_timeout_max;
-  wire::detail::skipped_layers_log = log_to_stderr;
   status_notes first; // g++ 12 warns wrongly about an initializer here
   first.begun = system.clock().now();
   first.name = self.name;
@@ -195,10 +194,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   first.zone = self.zone;
   shared->board.begin(self.id, std::move(first));
   shared->exits.then([lives] { lives->ended(); });
-  node_actors all{
-      system,
-      shared,
-      {.on_event = options.on_event, .log = options.log, .outdated_in = kind.outdated_in}};
+  node_actors all{system, shared, {.on_event = options.on_event, .log = options.log}};
   for (auto& who : lives->take_subscribers())
     post_from_outside(all.supervisor_actor(), subscribe{std::move(who)});
 
@@ -331,7 +327,7 @@ start_node(caf::actor_system& system, node_options&& options, hosted_machine wha
   detail::fill_standard_streams();
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
   options.monitor.types = wire::detail::types_of(*what.machine, options.accept_types);
-  if (auto good = options.monitor.types.check_marks(); !good)
+  if (auto good = options.monitor.types.check_own(); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (!what.checks)
     what.checks = std::make_shared<detail::state_checks>();
@@ -369,7 +365,6 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   shared->detaches = threads.detaches();
   shared->replies = std::make_unique<detail::side_thread>(system);
   shared->kind = machine.kind;
-  wire::detail::skipped_layers_log = log_to_stderr;
   shared->accepts_types = options.accept_types;
   node_actors all{system, shared, {}};
   std::vector<member_id> ids;

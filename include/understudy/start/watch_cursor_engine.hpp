@@ -135,8 +135,6 @@ UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until,
 
 UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& result,
                                                          const reader& to) {
-  if (!result && result.error().code == errc::undecodable)
-    return fail(errc::version_unsupported, "the node runs a release without watching: update it");
   if (!result)
     return tl::unexpected{std::move(result.error())};
   if (result->index.next() < position())

@@ -373,6 +373,14 @@ struct table {
       {"understudy_certificate_renewal_refused{use}", gauge, "",
        "1 while the node keeps a certificate, because it has refused the new files",
        refused_renewals},
+      {"understudy_token_file_invalid{port}", gauge, "",
+       "1 while a token file is missing or invalid, so that the port accepts no new token",
+       [](status s) -> samples {
+         samples all;
+         for (const auto& [port, is_invalid] : s.invalid_token_files)
+           all.push_back({{port}, is_invalid ? 1.0 : 0.0});
+         return all;
+       }},
   };
 };
 

@@ -6,7 +6,6 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/member_name.hpp>
-#include <understudy/core/protocol_version.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>
@@ -49,7 +48,7 @@ namespace understudy::detail {
   auto protocol = in.protocol_version;
   auto machine = in.machine_version;
   for (const auto& m : in.members) {
-    protocol = std::max(protocol, protocol_to_use(m.protocol_version));
+    protocol = std::max(protocol, m.protocol_version);
     machine = std::max(machine, m.machine_version);
   }
   std::vector<std::string> all;
@@ -65,7 +64,7 @@ namespace understudy::detail {
 
 /// Returns true if the record of the version in use waits for more than the next votes.
 [[nodiscard]] inline bool lacks_record(const configuration& in, const node_status& s) {
-  if (in.protocol_version < layouts_since || in.layout.version >= in.machine_version)
+  if (in.layout.version >= in.machine_version)
     return false;
   auto votes = in.layout_votes;
   std::erase_if(votes, [](const layout_vote& one) { return layout_draft::is_one(one.digest); });
@@ -110,7 +109,10 @@ inline void add_actor_remarks(const std::vector<resource_usage>& usage,
     else if (one.resource == "large_states")
       to.push_back(counted("state") + " near state_bytes_max: see nodectl actors --largest");
     else if (one.resource == "pauses")
-      to.push_back(std::string{paused_actors_start} + " until nodectl resume");
+      to.push_back(std::string{cause_text::actors_paused} + " until nodectl resume");
+    else if (one.resource == "deferred_trials")
+      to.push_back(std::string{cause_text::trials_wait}
+                   + ", because one more death would lose the data: start another node");
   }
 }
 

@@ -5,6 +5,7 @@
 /// Makes the report that a node sends in a survey.
 
 #include <understudy/core/member_report.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/membership/monitor.hpp>
 #include <understudy/membership/seats/sentences.hpp>
 #include <understudy/status/readiness.hpp>
@@ -22,13 +23,15 @@ namespace detail {
   const auto state = readiness_of(now);
   const auto progress = progress_of(now);
   if (now.ready && !now.serves())
-    return now.draining ? "stopping" : now.application_problem.substr(0, 500);
+    return now.draining ? "stopping" : understudy::detail::cut_text(now.application_problem, 500);
   if (now.disk_full && state != readiness::failed && !now.has_lost_files())
     return disk_remark(now);
   if (state == readiness::ready && progress.empty())
-    return now.measures.core.snapshot_failures > 0 ? now.obstacle.detail.substr(0, 500) : "";
+    return now.measures.core.snapshot_failures > 0
+               ? understudy::detail::cut_text(now.obstacle.detail, 500)
+               : "";
   if (state == readiness::failed)
-    return now.trouble.detail.substr(0, 500);
+    return understudy::detail::cut_text(now.trouble.detail, 500);
   if (state == readiness::stopping)
     return "stopping";
   if (now.obstacle.code != errc::none && !now.catch_up.is_active())
@@ -67,11 +70,12 @@ namespace detail {
                        .commits = status.measures.core.commit_latency.count(),
                        .commit_seconds = status.measures.core.commit_latency.sum_seconds};
   for (const auto& one : status.remarks)
-    if (report.decisions.size() < decisions_max / 2 && one != report.problem)
-      report.decisions.push_back({{}, std::string{reported_decision::remark} + one.substr(0, 500)});
-  if (status.named_slots > 0)
-    report.decisions.push_back(
-        {{}, std::string{reported_decision::share} + std::to_string(status.named_slots)});
+    if (report.remarks.size() < decisions_max / 2 && one != report.problem)
+      report.remarks.push_back(understudy::detail::cut_text(one, 500));
+  report.named_slots = status.named_slots;
+  report.state = seats.compared_state();
+  if (status.protocol_version >= detail::purges_since) // 0.10.0 would show it as a decision
+    report.keeps_after = status.measures.core.keeps_after;
   const auto& lines = seats.journal().lines();
   for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)
     if (auto text = sentence_of(*i); !text.empty())

@@ -61,7 +61,7 @@ namespace detail {
     return now.application_problem;
   if (state == failed)
     return std::string{to_string(now.trouble.code)} + ": " + now.trouble.detail;
-  if (now.has_lost_files())
+  if (now.has_lost_files() || (state == catching_up && now.obstacle.code == errc::busy))
     return now.obstacle.detail;
   std::string why = state == stopping ? "the node is stopping"
                     : state == catching_up && (now.cluster || now.catch_up.is_active())
@@ -69,6 +69,8 @@ namespace detail {
                     : !now.cluster && detail::awaited_by(now).empty() ? now.why_not_voter
                     : !now.leader ? "this node knows no leader" + detail::awaited_by(now)
                                   : "this node cannot reach the leader";
+  if (now.obstacle.code == errc::version_unsupported && !why.ends_with(now.obstacle.detail))
+    why += "; " + now.obstacle.detail;
   for (const auto& more : {progress_of(now), detail::disk_remark(now)})
     if (!more.empty())
       why += "; " + more;

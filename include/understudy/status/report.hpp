@@ -51,6 +51,8 @@ inline void report(const raft_core& from, status_board& board) {
     notes.covered_bytes = from.image() ? from.image()->size() : 0;
     const auto before = notes.measures.snapshots();
     notes.measures.core = from.state().counts;
+    notes.measures.core.keeps_after
+        = std::min(from.state().log.oldest(), from.state().durable.files_after());
     if (notes.measures.snapshots() != before)
       notes.measures.last_snapshot = std::chrono::system_clock::now();
   });
@@ -74,6 +76,7 @@ inline void report(const monitor& from, status_board& board) {
     notes.leaving = own.leaving;
     notes.relay = own.relay;
     notes.cut_off = own.cut_off;
+    notes.refusal = own.refusal;
     notes.trails = own.trails;
     notes.heeds_predecessor = own.heeds_predecessor;
     notes.silent_voters = own.silent_voters;

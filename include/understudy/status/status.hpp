@@ -4,6 +4,7 @@
 /// \file
 /// Defines the status that a node reports about itself and its cluster.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/connection_counters.hpp>
@@ -71,10 +72,11 @@ struct member_status {
   enum role role = role::listener; ///< by the newest configuration; a peer is never `candidate`
   standing status = standing::present;
   bool pinned = false;
-  std::uint32_t protocol_version = 1; ///< the newest protocol version that it supports
-  std::uint32_t machine_version = 1;  ///< the newest state machine version that it supports
-  log_index match = {};               ///< on the leader: the last index that it has confirmed
-  bool in_contact = false;            ///< on the leader: it has replied recently
+  std::uint32_t protocol_version
+      = protocol_newest;             ///< the newest protocol version that it supports
+  std::uint32_t machine_version = 1; ///< the newest state machine version that it supports
+  log_index match = {};              ///< on the leader: the last index that it has confirmed
+  bool in_contact = false;           ///< on the leader: it has replied recently
   /// Entries of the leader's log that the member has not confirmed. Set only on the leader, for the
   /// members that it replicates to.
   std::optional<std::uint64_t> lag = {};
@@ -174,6 +176,8 @@ struct node_status {
   std::uint32_t service_version = 0; ///< in use; 0: the service declares no common version
   /// The uses of the `certificates` that stay, because their files are now invalid.
   std::vector<std::string_view> refused_renewals = {};
+  /// Each port with tokens, and whether one of its token files is invalid.
+  std::vector<std::pair<std::string_view, bool>> invalid_token_files = {};
   /// The time of the newest sync while this node's disk is slow or hangs, and otherwise 0.
   std::chrono::milliseconds slow_sync_time{0};
   bool electing = false;       ///< the node knows no leader, although a majority of the voters runs
@@ -197,13 +201,6 @@ struct node_status {
 struct cluster_survey {
   node_status own = {};
   std::map<member_id, member_report> reports = {}; ///< of the members that have replied
-
-  /// Returns false if `m` runs a release without surveys, unlike this node. Nodes without a network
-  /// all have protocol version 1.
-  [[nodiscard]] bool can_report(const member_status& m) const {
-    const auto* self = own.member(own.id);
-    return m.protocol_version >= surveys_since || !self || self->protocol_version < surveys_since;
-  }
 };
 
 /// Returns the progress of a node that catches up, such as `150 of 412 MB of a snapshot received
@@ -230,20 +227,13 @@ struct cluster_survey {
 
 namespace detail {
 
-/// These texts begin a `disk_remark`. nodectl looks for them in reports, so they never change.
-inline constexpr auto slow_disk_start = "its disk is slow";
-inline constexpr auto hanging_disk_start = "its disk hangs";
-
-/// Begins the remark on pauses. nodectl looks for it, so it never changes.
-inline constexpr auto paused_actors_start = "named actors are paused";
-
 /// Returns a remark on the disk of a node, or an empty text if it is healthy.
 [[nodiscard]] inline std::string disk_remark(const node_status& s) {
   if (s.disk_full)
     return "its disk is full";
   if (s.slow_sync_time.count() == 0)
     return {};
-  return (s.slow_sync_time < hanging_sync ? slow_disk_start : hanging_disk_start)
+  return (s.slow_sync_time < hanging_sync ? cause_text::slow_disk : cause_text::hanging_disk)
          + (": a sync has taken " + std::to_string(s.slow_sync_time.count()) + " ms");
 }
 

@@ -94,6 +94,7 @@ struct status_notes {
   std::uint32_t applied_version = 0; ///< of the state machine, at the last applied entry
   bool sees_election = false;        ///< as in `puller`
   std::size_t named_slots = 0;       ///< of all hosts of named actors at this node
+  failure refusal = {};              ///< as in `membership_status`
 };
 
 namespace detail {
@@ -130,8 +131,6 @@ inline void add_zones(node_status& s, const core_view& core) {
   s.leader_zone = roster.leader_zone;
   s.zones = survival_of(
       roster, [&](member_id id) { return !core.leads || id == s.id || s.member(id)->in_contact; });
-  if (!s.zone.empty() && roster.protocol_version < zones_since)
-    s.zones = survival_without_protocol();
 }
 
 /// Records the commit index at the time when a leader first commits an entry of its own term.
@@ -193,8 +192,8 @@ inline void add_update(node_status& s, const status_notes& notes) {
   add_kinds_steps(notes.measures.usage, s.update_steps, has_one_version);
   s.service_version = has_one_version ? roster.machine_version : service_version_in(notes);
   for (const auto& one : notes.divergences)
-    if (one.peer == s.id)
-      s.remarks.push_back(changed_replay(one));
+    s.remarks.push_back(cause_text::members_differ + name_among(s.members, one.peer) + " in "
+                        + entries_of(one));
   if (lacks_record(roster, s))
     s.remarks.push_back("version " + std::to_string(roster.machine_version)
                         + " has no record of its types, until all members run with the same types");
@@ -270,7 +269,8 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.trouble = notes.trouble;
   if (core.newest.content)
     add_voters(s, notes);
-  s.obstacle = core.incoming.obstacle;
+  s.obstacle
+      = !s.leader && notes.refusal.code != errc::none ? notes.refusal : core.incoming.obstacle;
   if (!core.committed.content) {
     if (s.obstacle.code == errc::none)
       s.obstacle = notes.obstacle;
@@ -282,6 +282,8 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   const auto& roster = *core.committed.content;
   if (notes.obstacle.code == errc::removed || notes.obstacle.code == errc::cluster_mismatch)
     s.obstacle = notes.obstacle;
+  else if (roster.awaits_raise() && s.leader && has_caught_up(notes))
+    s.obstacle = awaited_raise(roster);
   if (!notes.lost_files.empty())
     s.obstacle = {errc::storage_missing, notes.lost_files};
   add_roster(s, notes);
@@ -290,7 +292,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
             && (!own->stopping || notes.announced_stop) && s.leader && !s.cut_off
             && s.applied >= own->entered && has_caught_up(notes) && s.obstacle.code != errc::removed
             && s.leaving == leave_step{} && !s.stopped && s.trouble.code == errc::none
-            && !s.has_lost_files();
+            && !s.has_lost_files() && !roster.awaits_raise();
   return s;
 }
 

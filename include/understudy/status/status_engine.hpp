@@ -29,9 +29,6 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
     out << ", " << s.zones->text();
   for (const auto& wish : s.unmet_wishes)
     out << ", " << wish;
-  for (const auto& d : s.divergences)
-    if (d.peer != s.id)
-      out << ", differs from " << name_of(d.peer) << " in entries " << d.first << " to " << d.last;
   for (const auto& one : s.remarks)
     out << ", " << one;
   if (s.disk_full)

@@ -58,8 +58,13 @@ public:
   [[nodiscard]] expected<void> check_files() { return held_->check_files(); }
   /// Returns 0 if the store has no `free_bytes`.
   [[nodiscard]] std::uint64_t free_bytes() const { return held_->free_bytes(); }
+  /// Returns `ample` if the store has no `space`.
+  [[nodiscard]] log_space space() const { return held_->space(); }
   /// Returns 0 if the store has no `left_out`.
   [[nodiscard]] log_index left_out() const { return held_->left_out(); }
+
+  /// Returns the highest index if the store has no `files_after`.
+  [[nodiscard]] log_index files_after() const { return held_->files_after(); }
   [[nodiscard]] expected<recovered_state> recover() { return held_->recover(); }
   [[nodiscard]] node_identity identity() const { return held_->identity(); }
   [[nodiscard]] expected<void> close() { return held_->close(); }
@@ -92,7 +97,9 @@ private:
     virtual expected<void> sync_ballot() = 0;
     virtual expected<void> check_files() = 0;
     virtual std::uint64_t free_bytes() const = 0;
+    virtual log_space space() const = 0;
     virtual log_index left_out() const = 0;
+    virtual log_index files_after() const = 0;
     virtual expected<recovered_state> recover() = 0;
     virtual node_identity identity() = 0;
     virtual expected<void> close() = 0;
@@ -132,12 +139,25 @@ private:
       else
         return 0;
     }
+    log_space space() const override {
+      if constexpr (detail::reserve_keeper<S>)
+        return store.space();
+      else
+        return log_space::ample;
+    }
     log_index left_out() const override {
       if constexpr (snapshot_leaver<S>)
         return store.left_out();
       else
         return {};
     }
+    log_index files_after() const override {
+      if constexpr (detail::file_keeper<S>)
+        return store.files_after();
+      else
+        return {UINT64_MAX};
+    }
+
     expected<recovered_state> recover() override { return store.recover(); }
     node_identity identity() override { return store.identity(); }
     expected<void> close() override { return store.close(); }

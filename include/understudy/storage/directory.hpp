@@ -91,6 +91,10 @@ public:
   /// Returns the space that is left for new data, or 0 if that is unknown.
   [[nodiscard]] virtual std::uint64_t free_bytes() const { return 0; }
 
+  /// Returns how many of the `wanted` bytes a new file could take now. Unlike `free_bytes`, this
+  /// notices a quota. It may take that space for a moment.
+  [[nodiscard]] virtual std::uint64_t try_space(std::uint64_t wanted) { return wanted; }
+
   /// Opens an existing file.
   [[nodiscard]] virtual expected<std::unique_ptr<file>> open(std::string_view name) = 0;
 
@@ -104,6 +108,9 @@ public:
   [[nodiscard]] virtual expected<void> rename(std::string_view from, std::string_view to) = 0;
 
   [[nodiscard]] virtual expected<void> remove(std::string_view name) = 0;
+
+  /// Removes a subdirectory with its files. Returns true if it is gone.
+  [[nodiscard]] virtual bool remove_subdirectory(std::string_view /*name*/) { return false; }
 
   /// Returns once every creation, renaming and removal so far is durable. This includes changes in
   /// subdirectories and changes by an earlier process. Fails as `file::sync` does.

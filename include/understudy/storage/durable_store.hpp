@@ -81,6 +81,7 @@ public:
         return give_up(done);
     if (what.vote)
       vote_ = what.vote;
+    purges_ = purges_ || what.purges;
     if (!what.base && !what.keep && what.entries.empty())
       return {};
     if (what.base || what.keep)
@@ -113,13 +114,18 @@ public:
   [[nodiscard]] expected<void> sync() {
     if (broken_)
       return tl::unexpected<failure>{*broken_};
-    const auto drained = drain();
+    auto drained = drain();
+    if (drained && !lost_)
+      drained = log_.leave_reserve();
     if (!drained && drained.error().code != errc::storage_full)
       return give_up(drained);
     if (auto done = log_.sync(); !done)
       return done.error().code == errc::storage_full ? done : give_up(done);
     if (auto done = sync_ballot(); !done)
       return done;
+    if (purges_ && drained && !lost_)
+      if (auto done = purge(); !done && done.error().code != errc::storage_full)
+        return give_up(done);
     return lost_ ? fail(errc::storage_full, *lost_) : drained;
   }
 
@@ -149,7 +155,16 @@ public:
   [[nodiscard]] log_index left_out() const { return left_out_; }
 
   /// Returns the space that is left on the disk, or 0 if that is unknown.
-  [[nodiscard]] std::uint64_t free_bytes() const { return in_ ? in_->free_bytes() : 0; }
+  [[nodiscard]] std::uint64_t free_bytes() const {
+    return in_ ? space_->free_bytes(*in_, log_.file_bytes()) : 0;
+  }
+
+  [[nodiscard]] log_space space() const { return log_.space(); }
+
+  /// Returns the index after which the files of the log begin, or 0 if a purge has left older ones.
+  [[nodiscard]] log_index files_after() const {
+    return purges_ || keeps_asides_ ? log_index{} : log_.files_after();
+  }
 
   /// Moves the recovered state out, so only the first call returns it.
   [[nodiscard]] expected<recovered_state> recover() { return std::exchange(recovered_, {}); }
@@ -165,7 +180,7 @@ public:
   }
 
   /// Returns a function that begins snapshots in files; empty unless the layout streams. From then
-  /// on, the log waits as on a full disk before it takes the space of the next snapshot.
+  /// on, the log leaves the space of the next snapshot, and keeps a reserve.
   [[nodiscard]] draft_maker drafts() const {
     if (!streams_)
       return {};
@@ -263,6 +278,17 @@ private:
   expected<void> give_up(const expected<void>& failed) {
     broken_ = failed.error();
     return failed;
+  }
+
+  /// Begins a new segment, and removes the logs of previous incarnations. After `storage_full`, the
+  /// next sync tries again.
+  expected<void> purge() {
+    const auto names = in_->list();
+    keeps_asides_ = !names;
+    for (const auto& name : names.value_or(std::vector<std::string>{}))
+      if (storage::aside_number(name).value_or(0) > 0 && !in_->remove_subdirectory(name))
+        keeps_asides_ = true;
+    return log_.purge().map([&] { purges_ = false; });
   }
 
   /// Writes the waiting writes to the log, in order, until there is no more space.
@@ -363,6 +389,8 @@ private:
   std::shared_ptr<storage::snapshot_space> space_;
   std::shared_ptr<storage::snapshot_staging> staging_;
   bool streams_;
+  bool purges_ = false;       ///< a purge waits for its new segment
+  bool keeps_asides_ = false; ///< the last purge could not remove an `aside-N/`
   std::deque<held_up> waiting_;
   std::optional<ballot> vote_;
   std::optional<failure> broken_;

@@ -16,6 +16,7 @@
 /// | `aside-0/peers` | the records of other members' starts (peer_file.hpp) |
 /// | `aside-N/` | the log of a previous incarnation (recovery/head_start.hpp) |
 /// | `aside-N/refused` | members have refused that log as a copy (retired_files.hpp) |
+/// | `bootstrap-once` | an operator's request for a new cluster (service/process.hpp) |
 /// | `*.new` | an unfinished file, which the next start removes |
 /// Numbers have 20 digits, so that the names sort by number.
 
@@ -39,6 +40,7 @@ inline constexpr std::array<std::string_view, 2> ballot_names{"ballot-a", "ballo
 inline constexpr std::string_view mark_name = "synced";
 inline constexpr std::string_view retired_name = "retired";
 inline constexpr std::string_view refused_name = "refused";
+inline constexpr std::string_view bootstrap_name = "bootstrap-once";
 inline constexpr std::string_view unfinished_suffix = ".new";
 
 /// The sequence number of a segment, and the index of its first entry.
@@ -134,8 +136,8 @@ namespace detail {
 
 /// Adds one name. Returns false if no node creates files of that name.
 [[nodiscard]] inline bool enter(survey& into, const std::string& name) {
-  if (name == "lost+found/" || name == refused_name) // the root of a disk has `lost+found/`
-    return true;
+  if (name == "lost+found/" || name == refused_name || name == bootstrap_name)
+    return true; // the root of a disk has `lost+found/`
   if (const auto number = aside_number(name)) {
     into.asides = std::max(into.asides, *number);
   } else if (name == ballot_names[0] || name == ballot_names[1]) {

@@ -33,19 +33,10 @@ struct null_sink final : wire::byte_sink {
   void take(std::span<const std::byte>) override {}
 };
 
-/// Calls `write(to)`, and allows the depth that all members with this `protocol` version can load.
-template <class Write>
-void write_loadable(std::uint32_t protocol, wire::output_archive& to, const Write& write) {
-  const bool is_deep = protocol >= deep_states_since;
-  to.allow_depth(is_deep ? wire::state_depth_max : wire::depth_max);
-  try {
-    understudy::detail::deep_stack::run([&] { write(to); });
-  } catch (const wire::detail::too_deep& e) {
-    if (is_deep)
-      throw;
-    throw wire::malformed{std::string{e.what()} + "; more levels need use-protocol "
-                          + std::to_string(deep_states_since)};
-  }
+/// Calls `write(to)`, and allows the depth that all members can load.
+template <class Write> void write_loadable(wire::output_archive& to, const Write& write) {
+  to.allow_depth(wire::state_depth_max);
+  understudy::detail::deep_stack::run([&] { write(to); });
 }
 
 /// Calls `read`, which reads a state from `from`. Each level of a state can hold an element on the

@@ -5,6 +5,7 @@
 /// Defines the raft core's requirements for stable storage.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/log/log_space.hpp>
 #include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/log/store_write.hpp>
@@ -66,6 +67,19 @@ concept file_checker = requires(S store) {
 template <class S>
 concept space_reporter = requires(const S store) {
   { store.free_bytes() } -> std::same_as<std::uint64_t>;
+};
+
+/// A log store whose files can keep entries that a snapshot covers. `files_after` returns the index
+/// after which they begin.
+template <class S>
+concept file_keeper = requires(const S store) {
+  { store.files_after() } -> std::same_as<log_index>;
+};
+
+/// A log store with a reserve. While it uses that, each `sync` looks for more space.
+template <class S>
+concept reserve_keeper = requires(const S store) {
+  { store.space() } -> std::same_as<log_space>;
 };
 
 } // namespace detail

@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace understudy {
@@ -20,6 +21,8 @@ namespace understudy {
 /// While the disk is full, log writes stay unconfirmed, so the node holds back messages that depend
 /// on them. The writer retries periodically, and resumes once there is space. Meanwhile it still
 /// confirms ballots if the store can sync them separately (D5).
+///
+/// A log in its reserve is reported as full too, although its writes are confirmed.
 ///
 /// A store that has lost its files counts as full. The node keeps running, so that it can send a
 /// backup.
@@ -56,31 +59,33 @@ public:
         out.tell(entries_stored{std::move(runs)});
     if constexpr (detail::file_checker<Store>)
       watch_files(now, out);
-    if (broken_ || !unsynced_)
+    if (broken_ || (!unsynced_ && !is_short_))
       return;
-    if (full_ && now < try_at_) {
+    if ((full_ || !unsynced_) && now < try_at_) {
       out.wake(try_at_);
       return keep_ballots(out);
     }
     const auto done = store_.sync();
     if constexpr (detail::space_reporter<Store>)
       measure_space(now);
-    if (!done) {
-      if (done.error().code != errc::storage_full)
-        return give_up(done.error(), out);
+    if (!done && done.error().code != errc::storage_full)
+      return give_up(done.error(), out);
+    full_ = !done;
+    say_full(full_ || space() != log_space::ample,
+             full_ ? done.error().detail : std::string_view{in_reserve}, out);
+    if (is_short_) {
       try_at_ = now + retry_after;
       out.wake(try_at_);
-      say_full(true, done.error().detail, out);
-      return keep_ballots(out);
     }
+    if (full_)
+      return keep_ballots(out);
     unsynced_ = false;
     written_ = ballots_ = newest_;
-    say_full(false, {}, out);
     confirm(out);
   }
 
-  /// Returns true while writes wait for space.
-  [[nodiscard]] bool is_full() const { return full_; }
+  /// Returns true while writes wait for space, or use the reserve.
+  [[nodiscard]] bool is_full() const { return is_short_; }
 
   /// Returns the reason why a restart would miss the data; empty while the files are in place.
   [[nodiscard]] const std::string& lost_files() const { return lost_files_; }
@@ -89,6 +94,16 @@ public:
   [[nodiscard]] const Store& store() const { return store_; }
 
 private:
+  static constexpr const char* in_reserve
+      = "the log has no space to grow, and uses its reserve until a snapshot or you free some";
+
+  [[nodiscard]] log_space space() const {
+    if constexpr (detail::reserve_keeper<Store>)
+      return store_.space();
+    else
+      return log_space::ample;
+  }
+
   void watch_files(instant now, outbox& out) {
     if (broken_)
       return;
@@ -105,7 +120,7 @@ private:
       const bool was_good = std::exchange(lost_files_, good ? "" : good.error().detail).empty();
       if (good || !was_good)
         return;
-      full_ = unsynced_ = true; // the first sync that succeeds reports the end
+      full_ = is_short_ = unsynced_ = true; // the first sync that succeeds reports the end
       out.tell(node_event{.what = node_event::kind::storage_full,
                           .code = good.error().code,
                           .detail = lost_files_});
@@ -136,17 +151,20 @@ private:
 
   void confirm(outbox& out) const {
     store_written done{.write = written_, .ballots = ballots_, .free_bytes = free_bytes_};
+    done.space = space();
+    if constexpr (detail::file_keeper<Store>)
+      done.files_after = store_.files_after();
     if constexpr (snapshot_leaver<Store>)
       done.left_out = store_.left_out();
     out.tell(done);
   }
 
-  void say_full(bool full, std::string why, outbox& out) {
-    if (std::exchange(full_, full) != full)
+  void say_full(bool full, std::string_view why, outbox& out) {
+    if (std::exchange(is_short_, full) != full)
       out.tell(node_event{.what
                           = full ? node_event::kind::storage_full : node_event::kind::storage_ready,
                           .code = full ? errc::storage_full : errc::none,
-                          .detail = std::move(why)});
+                          .detail = std::string{full ? why : ""}});
   }
 
   /// Stops without a retry, because a failed write or sync leaves the store's content unknown (D4).
@@ -167,7 +185,8 @@ private:
   std::uint64_t free_bytes_ = 0;
   std::string lost_files_;
   bool unsynced_ = false;
-  bool full_ = false;
+  bool full_ = false;     ///< writes wait for space
+  bool is_short_ = false; ///< `full_`, or the log is in its reserve
   bool broken_ = false;
 };
 

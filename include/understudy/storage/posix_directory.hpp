@@ -12,6 +12,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -30,6 +31,7 @@
 #include <string_view>
 #include <system_error>
 #include <thread>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -69,12 +71,28 @@ template <class Call> auto patiently(Call call) {
   return fail(errc::storage_failed, system_failure("sync", file, number).value().detail);
 }
 
+#ifdef __linux__
+[[nodiscard]] inline bool is_on(const descriptor& file,
+                                std::initializer_list<std::uint32_t> file_systems) {
+  struct statfs found{};
+  return ::fstatfs(file.get(), &found) == 0
+         && std::ranges::count(file_systems, static_cast<std::uint32_t>(found.f_type)) > 0;
+}
+#endif
+
 /// Returns true if the file is known to need no new space when a block is written again.
 [[nodiscard]] inline bool overwrites_in_place([[maybe_unused]] const descriptor& file) {
 #ifdef __linux__
-  struct statfs found{};
-  return ::fstatfs(file.get(), &found) == 0
-         && (found.f_type == EXT4_SUPER_MAGIC || found.f_type == XFS_SUPER_MAGIC);
+  return is_on(file, {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC});
+#else
+  return false;
+#endif
+}
+
+/// Returns true if a truncated file keeps each allocation of which it still has a part.
+[[nodiscard]] inline bool frees_whole_extents([[maybe_unused]] const descriptor& file) {
+#ifdef __linux__
+  return is_on(file, {BTRFS_SUPER_MAGIC});
 #else
   return false;
 #endif
@@ -153,11 +171,15 @@ public:
 
   expected<void> allocate(std::uint64_t size) override {
     const bool is_new = this->size() == std::uint64_t{0};
-    int error = EINTR;
-    while (error == EINTR)
-      error = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
-    if (error != 0)
-      return refused("allocate space for", error);
+    const auto step = detail::frees_whole_extents(file_) ? extent_bytes : size;
+    for (std::uint64_t at = 0; at < size; at += step) {
+      int error = EINTR;
+      while (error == EINTR)
+        error = ::posix_fallocate(file_.get(), static_cast<off_t>(at),
+                                  static_cast<off_t>(std::min(step, size - at)));
+      if (error != 0)
+        return refused("allocate space for", error);
+    }
     if (is_new && detail::overwrites_in_place(file_))
       unwritten_to_ = size;
     return {};
@@ -197,6 +219,7 @@ public:
 
 private:
   static constexpr std::size_t small_write_max = 32 << 10;
+  static constexpr std::uint64_t extent_bytes = 1 << 20;
   static constexpr off_t shrink_bytes = 8 << 20;
   static constexpr std::size_t zeroed_bytes = 256 << 10;
 
@@ -339,7 +362,34 @@ public:
     struct statvfs disk{};
     if (::fstatvfs(directory_.get(), &disk) != 0)
       return 0;
-    return std::uint64_t{disk.f_bavail} * disk.f_frsize;
+    return disk.f_blocks == 0 ? 0 : std::max<std::uint64_t>(disk.f_bavail * disk.f_frsize, 1);
+  }
+
+  /// Allocates a file without a name, where that writes no data. A quota may refuse a large step as
+  /// a whole, so the steps shrink.
+  std::uint64_t try_space(std::uint64_t wanted) override {
+#ifdef __linux__
+    const descriptor trial{::openat(directory_.get(), ".", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600)};
+    if (!trial || !detail::is_on(trial, {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC}))
+      return wanted;
+    ::rlimit file_size{}; // a larger file would raise SIGXFSZ
+    if (::getrlimit(RLIMIT_FSIZE, &file_size) != 0 || file_size.rlim_cur < wanted)
+      return wanted;
+    std::uint64_t taken = 0;
+    for (auto step = wanted; taken < wanted && step > wanted / 256;) {
+      const auto more = std::min(step, wanted - taken);
+      if (::fallocate(trial.get(), 0, static_cast<off_t>(taken), static_cast<off_t>(more)) == 0)
+        taken += more;
+      else if (errno == ENOSPC || errno == EDQUOT)
+        step /= 2;
+      else
+        taken = wanted;
+    }
+    std::ignore = ::ftruncate(trial.get(), 0); // XFS frees a closed file only later
+    return taken;
+#else
+    return wanted;
+#endif
   }
 
   expected<std::unique_ptr<file>> open(std::string_view name) override {
@@ -378,6 +428,14 @@ public:
   expected<void> remove(std::string_view name) override {
     const std::string at{name};
     return done([&] { return ::unlinkat(directory_.get(), at.c_str(), 0); }, "remove", at);
+  }
+
+  bool remove_subdirectory(std::string_view name) override {
+    std::erase_if(entered_,
+                  [&](const std::string& one) { return one == name || one + '/' == name; });
+    std::error_code stays;
+    std::filesystem::remove_all(std::filesystem::path{path_} / name, stays);
+    return !stays;
   }
 
   expected<void> sync() override {

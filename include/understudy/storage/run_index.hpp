@@ -69,6 +69,12 @@ public:
       one.in = one.in == original ? copy : one.in;
   }
 
+  /// Forgets the records of the oldest segment, which a snapshot covers, and so closes its file.
+  void forget(const segment_name& oldest) {
+    while (!open_.empty() && open_.front().name.sequence <= oldest.sequence)
+      open_.pop_front();
+  }
+
   /// Forgets all records, because a snapshot has replaced the log.
   void clear() { open_.clear(); }
 

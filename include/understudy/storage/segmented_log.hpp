@@ -5,6 +5,7 @@
 /// Appends records to the last segment of the write-ahead log. Never overwrites a record.
 
 #include <understudy/core/digest.hpp>
+#include <understudy/core/log/log_space.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/storage/entry_record.hpp>
 #include <understudy/storage/file_names.hpp>
@@ -64,10 +65,14 @@ public:
     const auto size = found.current.content->size();
     if (!size)
       return tl::unexpected<failure>{size.error()};
-    for (const auto& header : found.used)
-      segments_.push_back({header.name(), header.begins});
+    for (const auto& header : found.used) {
+      if (!segments_.empty())
+        segments_.back().bytes = header.previous.offset;
+      segments_.push_back({header.name(), header.begins, *size});
+    }
     current_ = std::move(found.current);
     current_bytes_ = *size;
+    reserve_bytes_ = std::min(*size, layout_.segment_bytes / 8);
     terms_ = std::move(terms);
     synced_ = found.synced;
     batch_.move_to(current_.salt, synced_.in_file);
@@ -125,6 +130,43 @@ public:
     return {};
   }
 
+  /// Begins a new segment after the synced log, so that a snapshot removes all earlier segments.
+  [[nodiscard]] expected<void> purge() {
+    if (!current_.content)
+      return {};
+    purged_through_ = current_.header.sequence;
+    return follow_on(0).and_then([&] { return drop_through(terms_.first()); });
+  }
+
+  /// Returns the index after which the oldest segment begins.
+  [[nodiscard]] log_index files_after() const {
+    return segments_.empty() ? terms_.first() : segments_.front().begins.index;
+  }
+
+  /// Leaves the reserve if there is space for another segment by now.
+  [[nodiscard]] expected<void> leave_reserve() {
+    if (!is_short_)
+      return {};
+    const auto done = begin_segment(1);
+    if (!done)
+      return done.error().code == errc::storage_full ? expected<void>{} : done;
+    return drop_through(terms_.first()); // the newest snapshot may cover the previous segment
+  }
+
+  [[nodiscard]] log_space space() const {
+    return !is_short_                      ? log_space::ample
+           : unused() > reserve_bytes_ / 4 ? log_space::reserve
+                                           : log_space::scarce;
+  }
+
+  /// Returns the size of all segments.
+  [[nodiscard]] std::uint64_t file_bytes() const {
+    std::uint64_t all = 0;
+    for (const auto& one : segments_)
+      all += one.bytes;
+    return all;
+  }
+
   /// Makes everything so far durable.
   [[nodiscard]] expected<void> sync() {
     if (auto done = flush(); !done)
@@ -159,7 +201,7 @@ public:
   }
 
   /// Makes later segments leave the space that the next snapshot needs.
-  void leave(std::shared_ptr<const snapshot_space> space) { space_ = std::move(space); }
+  void leave(std::shared_ptr<snapshot_space> space) { space_ = std::move(space); }
 
   /// Sets the cluster for the headers of new segments.
   void enter(cluster_id cluster) { owner_.cluster = cluster; }
@@ -178,6 +220,13 @@ private:
   struct listed_segment {
     segment_name name;
     log_position begins;
+    std::uint64_t bytes = 0;
+  };
+
+  struct segment_size {
+    std::uint64_t bytes = 0;
+    std::uint64_t reserve = 0; ///< a part of `bytes`
+    bool is_short = false;     ///< the log may not grow, and only renews its reserve
   };
 
   /// Size above which a batch is written before the next sync. This limits the buffer, and keeps
@@ -188,7 +237,7 @@ private:
   expected<void> add(record_kind kind, log_index lowest, std::size_t length, Write write,
                      Done done) {
     const auto size = record_bytes(length);
-    if (!segment_holds(size) || !piece_holds(size)) [[unlikely]]
+    if (!segment_holds(size + (is_short_ ? 0 : reserve_bytes_)) || !piece_holds(size)) [[unlikely]]
       if (auto room = make_room(size); !room)
         return room;
     done();
@@ -208,7 +257,17 @@ private:
   }
 
   expected<void> make_room(std::uint64_t size) {
-    return segment_holds(size) ? flush_ahead() : begin_segment(size);
+    if (!segment_holds(size + (is_short_ || !keeps_space() ? 0 : reserve_bytes_)))
+      if (auto done = begin_segment(size);
+          done || done.error().code != errc::storage_full || !segment_holds(size))
+        return done;
+    return piece_holds(size) ? expected<void>{} : flush_ahead();
+  }
+
+  [[nodiscard]] bool keeps_space() const { return space_ && space_->is_kept(); }
+
+  [[nodiscard]] std::uint64_t unused() const {
+    return current_bytes_ - std::min(current_bytes_, batch_.end().offset);
   }
 
   expected<void> flush() {
@@ -254,25 +313,32 @@ private:
       return done;
     }
     // Frees the unused space. The new header records the end of the old segment, whatever its size.
+    segments_[segments_.size() - 2].bytes = end.offset;
     return before.content->truncate(end.offset);
   }
 
-  /// Returns the size of the next segment, which needs `least` bytes. Near the end of its space the
-  /// log takes half of the rest, so that a snapshot finds older segments to remove.
-  [[nodiscard]] expected<std::uint64_t> next_size(std::uint64_t least, bool can_wait) const {
-    const auto whole = std::max(layout_.segment_bytes, least);
-    const auto free = in_->free_bytes();
-    const auto left = space_ ? space_->left_for_log(free) : std::nullopt;
-    if (left && *left / 2 >= std::max(layout_.segment_bytes / 16, least))
-      return std::min(whole, *left / 2);
-    if (left && can_wait && segments_.size() > 1) // no snapshot removes the last segment
-      return fail(errc::storage_full,
-                  in_->path() + ": the log waits for a snapshot, which needs the remaining space");
-    if (const auto small = std::max(layout_.segment_bytes / 16, least);
-        left && can_wait && free >= small)
-      return small; // the next snapshot can then remove the present segment
-    const auto for_restart = layout_.segment_bytes / 64;
-    return free < whole && free >= least + for_restart ? free - for_restart : whole;
+  /// Returns the size of the next segment, which needs `least` bytes.
+  [[nodiscard]] expected<segment_size> next_size(std::uint64_t least, bool can_wait) const {
+    if (!space_ && layout_.streams && current_bytes_ > 0) // a start takes no further space
+      return segment_size{least + unused(), reserve_bytes_};
+    if (!keeps_space()) {
+      const auto whole = std::max(layout_.segment_bytes, least);
+      const auto free = in_->free_bytes();
+      const auto for_restart = layout_.segment_bytes / 64;
+      return segment_size{free < whole && free >= least + for_restart ? free - for_restart : whole};
+    }
+    const auto offer = space_->offer_for(*in_, file_bytes(), least);
+    if (offer.growth > 0)
+      return segment_size{offer.growth + offer.reserve, offer.reserve};
+    // No snapshot removes the last segment, so a log of one segment needs a second one. A node that
+    // has started with a used reserve gets one too.
+    const bool frees_space = segments_.size() <= 1 && batch_.end().offset >= reserve_bytes_ / 2;
+    const bool renews = !has_renewed_ && unused() <= reserve_bytes_ / 2;
+    const auto reserve = std::min(std::max(offer.reserve, unused()), offer.free / 2);
+    if (!can_wait || ((frees_space || renews) && reserve >= unused()))
+      return segment_size{least + reserve, reserve, true};
+    return fail(errc::storage_full,
+                in_->path() + ": the log waits for a snapshot, which needs the remaining space");
   }
 
   /// Creates a segment that begins at `at`. Without `previous`, it starts a new log.
@@ -291,18 +357,24 @@ private:
       first.add_all(batch_, file_header::size_bytes);
     const auto least = first.end().offset + size;
     const auto allowed = next_size(least, size > 0);
+    is_short_ = keeps_space(); // until the segment exists
     if (!allowed)
       return tl::unexpected<failure>{allowed.error()};
-    auto bytes = *allowed;
+    auto bytes = allowed->bytes;
     auto made = create_segment(*in_, next, bytes, first.view());
     // A node that restarts or receives a snapshot on a full disk needs no space to grow yet.
     if (!made && made.error().code == errc::storage_full && size == 0)
       made = create_segment(*in_, next, bytes = least, first.view());
+    if (!made && space_)
+      space_->doubt();
     if (!made)
       return tl::unexpected<failure>{made.error()};
     current_ = std::move(*made);
     current_bytes_ = bytes;
-    segments_.push_back({next.name(), next.begins});
+    reserve_bytes_ = allowed->reserve;
+    is_short_ = allowed->is_short;
+    has_renewed_ = has_renewed_ || is_short_;
+    segments_.push_back({next.name(), next.begins, bytes});
     if (!first.empty())
       runs_.add(current_, first.start(), first.end().offset, lowest_);
     synced_ = {first.end(), previous ? terms_.last() : at};
@@ -313,6 +385,8 @@ private:
   }
 
   expected<void> drop_oldest() {
+    if (segments_.front().name.sequence <= purged_through_)
+      runs_.forget(segments_.front().name);
     auto done = in_->remove(to_string(segments_.front().name));
     segments_.erase(segments_.begin());
     return done;
@@ -329,17 +403,21 @@ private:
   directory* in_;
   file_owner owner_;
   log_layout layout_;
-  std::shared_ptr<const snapshot_space> space_;
+  std::shared_ptr<snapshot_space> space_;
   synced_mark mark_;
   random_source random_;
   run_index runs_;
   std::vector<listed_segment> segments_; ///< oldest first; the last one is `current_`
   open_segment current_;
   std::uint64_t current_bytes_ = 0;
+  std::uint64_t reserve_bytes_ = 0; ///< the end of `current_`
+  bool is_short_ = false;           ///< the log got no further segment, and uses its reserve
+  bool has_renewed_ = false;        ///< a segment of this process has been only a reserve
   record_boundary synced_; ///< in `current_`; later records wait in `batch_` or in the file
   record_batch batch_{0, {}};
   log_index lowest_; ///< the lowest index that `batch_` adds or drops
   term_runs terms_;
+  std::uint64_t purged_through_ = 0; ///< no peer may read the segments up to this sequence
 };
 
 } // namespace understudy::storage

@@ -10,6 +10,7 @@
 #include <understudy/storage/chunk_receiver.hpp>
 #include <understudy/storage/image_stream.hpp>
 #include <understudy/storage/log_store.hpp>
+#include <understudy/storage/state_digest.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -26,7 +27,8 @@ namespace understudy {
 class snapshot_writer {
 public:
   using peer_messages = type_list<>;
-  using notices = type_list<write_down, stage_snapshot, store_chunk, drop_chunks, discard_later>;
+  using notices = type_list<write_down, stage_snapshot, store_chunk, drop_chunks, discard_later,
+                            digest_state>;
 
   /// If `stage` is empty, the log writer stores the images that are in memory. If `drafts` is
   /// empty, a received image stays in memory, and may have at most `memory_bytes_max`.
@@ -75,9 +77,14 @@ public:
     discarded_.push_back(std::move(m.what));
   }
 
+  /// A replay can have many such entries, of which only the newest counts.
+  void on(digest_state& m, instant, outbox&) { to_digest_ = std::move(m); }
+
   void wake(instant, outbox&) {}
 
   void settle(instant now, outbox& out) {
+    if (to_digest_.write)
+      storage::detail::tell_digest(std::exchange(to_digest_, {}), out);
     std::erase_if(discarded_, [](const auto& one) { return one.use_count() == 1; });
     if (!discarded_.empty())
       out.wake(now + look_again_after);
@@ -113,6 +120,7 @@ private:
   snapshot_stager stage_;
   storage::chunk_receiver receiver_;
   std::vector<std::shared_ptr<const void>> discarded_; ///< other components still own them
+  digest_state to_digest_;
   bool has_warned_ = false;
 };
 

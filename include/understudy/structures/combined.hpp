@@ -13,7 +13,7 @@
 /// auto left = node->member<shop>().submit(inventory::restock{"apple", 3}).get();
 /// \endcode
 ///
-/// Each member behaves as it does by itself, with its own bytes and versions. The combined machine
+/// Each member behaves as it does by itself, with its own bytes. The combined machine
 /// may declare these names, and has no data of its own:
 ///
 /// \code

@@ -36,6 +36,7 @@ struct counted {
   bool done = false;      ///< false: the sum is out of bounds, and nothing has changed
   std::int64_t value = 0; ///< of the counter after the command
 
+  [[nodiscard]] bool is_unmet_condition() const { return !done; }
   friend bool operator==(const counted&, const counted&) = default;
   template <class Archive> void serialize(Archive& archive) { archive(done, value); }
 };
@@ -167,6 +168,8 @@ public:
 
   /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
   static constexpr structure_version machine_version{2};
+  using structure_type = counters;
+  static constexpr bool has_equal_versions = !detail::key_spelling<Key>::can_differ;
   using structure_for_strings = counters<>; ///< every service describes that type
   static constexpr bool quick_checks = true;
 

@@ -34,6 +34,9 @@ public:
   /// Returns the key with the earliest deadline. The index must not be empty.
   [[nodiscard]] Key earliest() const { return order_.begin()->second; }
 
+  /// Returns all keys, ordered by their deadlines.
+  [[nodiscard]] const cow_set<std::pair<log_time, Key>>& order() const { return order_; }
+
 private:
   cow_set<std::pair<log_time, Key>> order_;
 };

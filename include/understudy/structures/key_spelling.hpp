@@ -17,14 +17,14 @@ namespace understudy::structures::detail {
 
 template <class Key> class key_spelling {
 public:
+  static constexpr bool can_differ = !std::is_integral_v<Key> && !std::same_as<Key, std::string>;
+
   void use_version(std::uint32_t version) { version_ = version; }
 
   /// Returns true if the stored key must replace the key of a command.
   [[nodiscard]] bool needs_stored_key() const { return can_differ && version_ >= 2; }
 
 private:
-  static constexpr bool can_differ = !std::is_integral_v<Key> && !std::same_as<Key, std::string>;
-
   std::uint32_t version_ = 1;
 };
 

@@ -92,6 +92,7 @@ public:
 
   /// Version 2 stores the rate with each bucket, and follows key_spelling.hpp.
   static constexpr structure_version machine_version{2};
+  using structure_type = limiter;
   using structure_for_strings = limiter<>; ///< every service describes that type
   static constexpr bool quick_checks = true;
 

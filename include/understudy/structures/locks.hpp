@@ -48,6 +48,7 @@ struct lock_reply {
   granted next = {}; ///< the waiters that hold the lock since this command
 
   [[nodiscard]] bool holds() const { return token.value != 0; }
+  [[nodiscard]] bool is_unmet_condition() const { return !holds() && !waits; }
 
   friend bool operator==(const lock_reply&, const lock_reply&) = default;
   template <class Archive> void serialize(Archive& archive) { archive(token, waits, next); }
@@ -176,6 +177,8 @@ public:
 
   /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
   static constexpr structure_version machine_version{2};
+  using structure_type = locks;
+  static constexpr bool has_equal_versions = !detail::key_spelling<Key>::can_differ;
   using structure_for_strings = locks<>; ///< every service describes that type
   static constexpr bool quick_checks = true;
 

@@ -14,6 +14,7 @@
 #include <understudy/structures/mailboxes/caller_requests.hpp>
 #include <understudy/structures/mailboxes/history.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/journal_requests.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
@@ -47,25 +48,35 @@ public:
   using inspect_name = mail::inspect_name;
   using list_states = mail::list_states;
   using list_largest = mail::list_largest;
+  using erase_aside = mail::erase_aside;
+  using erase_actors = mail::erase_actors;
+  using cancel_timers = mail::cancel_timers;
+  using list_requests = mail::list_requests;
+  using list_delayed = mail::list_delayed;
 
   using commands = understudy::commands<
       mail::letter, mail::send, mail::join, mail::renew, mail::leave, mail::hand_over, mail::begin,
       mail::finish, revive, erase, raise_version, set_limits, mail::finish_timed, mail::introduce,
       mail::report_end, erase_names, mail::send_keyed, mail::finish_submitting, set_key_limits,
       mail::claim, mail::declare_layouts, mail::enlist, mail::report_silence, mail::send_inner,
-      pause_names, resume_names, set_aside, set_state>;
-  using queries
-      = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
-                            get_usage, mail::take_timed, list_names, list_oldest, describe_name,
-                            get_key_usage, mail::read_changes, mail::take_full, mail::read_layouts,
-                            mail::take_guarded, list_pauses, inspect_name, list_states,
-                            list_largest, mail::list_void_results>;
+      pause_names, resume_names, set_aside, set_state, mail::send_journaled, erase_aside,
+      erase_actors, cancel_timers, mail::drop_replies, mail::report_end_timed>;
+  using queries = understudy::queries<
+      mail::take, mail::read_answers, mail::read_states, list_aside, get_usage, mail::take_timed,
+      list_names, list_oldest, describe_name, get_key_usage, mail::read_changes, mail::take_full,
+      mail::read_layouts, mail::take_guarded, list_pauses, inspect_name, list_states, list_largest,
+      mail::list_void_results, mail::read_observation, list_requests, list_delayed>;
   using carrier = mail::finish_submitting;
   using silence_command = mail::report_silence;
   using end_command = mail::report_end;
+  using timed_end_command = mail::report_end_timed;
 
   static constexpr structure_version machine_version{5};
+  using structure_type = mailboxes;
   using structure_for_strings = mailboxes; ///< every service describes that type
+
+  /// Returns the version in a cluster that uses protocol 12 or a later one.
+  [[nodiscard]] static constexpr std::uint32_t version_in(std::uint32_t /*protocol*/) { return 6; }
 
   void use_version(std::uint32_t version);
 
@@ -75,6 +86,8 @@ public:
   mail::send::reply apply(const mail::send& c, const applied_at& at);
   mail::send::reply apply(const mail::send_keyed& c, const applied_at& at);
   mail::send::reply apply(const mail::send_inner& c, const applied_at& at);
+  mail::send::reply apply(const mail::send_journaled& c, const applied_at& at);
+  [[nodiscard]] mail::read_observation::reply query(const mail::read_observation& q) const;
   /// Internal: returns true if a message needs `raise_version{version}` first.
   [[nodiscard]] bool lags_behind(const mail::letter& c, std::uint32_t version) const;
   [[nodiscard]] mail::read_changes::reply query(const mail::read_changes& q) const;
@@ -89,12 +102,13 @@ public:
   bool apply(const mail::hand_over& c, const applied_at& at);
   bool apply(const mail::introduce& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end& c, const applied_at& at);
+  std::uint64_t apply(const mail::report_end_timed& c, const applied_at& at);
   bool apply(const mail::enlist& c, const applied_at&);
   std::uint64_t apply(const mail::report_silence& c, const applied_at& at);
   mail::claim::reply apply(const mail::claim& c, const applied_at&);
   bool apply(const mail::declare_layouts& c, const applied_at&);
   [[nodiscard]] mail::read_layouts::reply query(const mail::read_layouts&) const;
-  bool apply(const mail::begin& c, const applied_at&);
+  bool apply(const mail::begin& c, const applied_at& at);
   mail::finish::reply apply(const mail::finish& c, const applied_at& at);
   mail::finish::reply apply(const mail::finish_timed& c, const applied_at& at);
   /// Refuses the commands of the results, because only a combined machine can apply them.
@@ -103,6 +117,9 @@ public:
                                const understudy::detail::carried_applier& apply_carried);
   /// Internal: sets aside the message whose command has thrown in a copy of this state.
   void set_aside_submitter(const understudy::detail::carried_failure& of, const applied_at& at);
+  /// Internal: outdates all that the cluster may have done after its backup. The indexes show a
+  /// restore only if they skip `restore_gap`, which they do not soon after another restore.
+  void forget_lost_history(const applied_at& at);
   [[nodiscard]] mail::take::reply query(const mail::take& q) const;
   [[nodiscard]] mail::take_timed::reply query(const mail::take_timed& q, const read_at& at) const;
   [[nodiscard]] mail::take_full::reply query(const mail::take_full& q, const read_at& at) const;
@@ -116,11 +133,17 @@ public:
   mail::usage apply(const raise_version& c, const applied_at&);
   mail::usage apply(const set_limits& c, const applied_at&);
   mail::key_usage apply(const set_key_limits& c, const applied_at&);
+  mail::drop_replies::reply apply(const mail::drop_replies& c, const applied_at&);
   erase_names::reply apply(const erase_names& c, const applied_at& at);
   bool apply(const pause_names& c, const applied_at& at);
   bool apply(const resume_names& c, const applied_at& at);
   bool apply(const set_aside& c, const applied_at& at);
   set_state::reply apply(const set_state& c, const applied_at& at);
+  erase_aside::reply apply(const erase_aside& c, const applied_at& at);
+  erase_actors::reply apply(const erase_actors& c, const applied_at& at);
+  cancel_timers::reply apply(const cancel_timers& c, const applied_at& at);
+  [[nodiscard]] list_requests::reply query(const list_requests& q) const;
+  [[nodiscard]] list_delayed::reply query(const list_delayed& q, const read_at& at) const;
   [[nodiscard]] list_pauses::reply query(const list_pauses&, const read_at& at) const;
   [[nodiscard]] inspect_name::reply query(const inspect_name& q, const read_at& at) const;
   [[nodiscard]] list_states::reply query(const list_states& q) const;

@@ -48,6 +48,7 @@ struct written {
   log_index previous = {}; ///< the key's revision before the command; 0: it was missing
   log_index revision = {}; ///< the key's revision after the command; 0: it is missing
 
+  [[nodiscard]] bool is_unmet_condition() const { return !done; }
   friend bool operator==(const written&, const written&) = default;
   template <class Archive> void serialize(Archive& archive) { archive(done, previous, revision); }
 };
@@ -123,6 +124,7 @@ public:
     log_index revision = {};  ///< if `done`: the revision of each key that a `put` has written
     std::vector<std::optional<entry>> found = {}; ///< one for each `get`, also unless `done`
 
+    [[nodiscard]] bool is_unmet_condition() const { return !done; }
     template <class Archive> void serialize(Archive& archive) {
       archive(done, failed, revision, found);
     }
@@ -225,6 +227,8 @@ public:
 
   /// Version 2 makes replicas agree on equivalent keys: see key_spelling.hpp.
   static constexpr structure_version machine_version{2};
+  using structure_type = map;
+  static constexpr bool has_equal_versions = !detail::key_spelling<Key>::can_differ;
   using structure_for_strings
       = map<std::string, std::string>; ///< every service describes that type
   static constexpr bool quick_checks = true;

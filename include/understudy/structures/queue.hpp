@@ -63,6 +63,7 @@ public:
   /// Version 3 adds those from `enqueue_unique` on. It spreads the backoff, and hands out a job
   /// alone after its claim has expired.
   static constexpr structure_version machine_version{3};
+  using structure_type = queue;
   using structure_for_strings = queue<>; ///< every service describes that type
 
   // -- lookups ------------------------------------------------------------------------------------

@@ -41,6 +41,7 @@ struct job_reply {
   bool done = false; ///< false: the claim has ended, or the job is missing. Nothing has changed
   granted next = {}; ///< the worker for which the job is now reserved
 
+  [[nodiscard]] bool is_unmet_condition() const { return !done; }
   friend bool operator==(const job_reply&, const job_reply&) = default;
   template <class Archive> void serialize(Archive& archive) { archive(done, next); }
 };

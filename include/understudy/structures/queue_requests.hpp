@@ -131,6 +131,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Removes a job in any state, and ends its claim.
   struct erase {
     using reply = job_reply;
+    static constexpr bool has_no_condition = true;
     Key key = {};
     job_id id = {};
     template <class Archive> void serialize(Archive& archive) { archive(key, id); }
@@ -189,11 +190,6 @@ template <class Payload, class Key> struct queue_requests {
     template <class Archive> void serialize(Archive& archive) {
       archive(key, payload, delay, attempts_max, backoff, unique_id, unique_for);
     }
-
-    /// For older watchers: see `applied`. The id is 0 if no job was added.
-    [[nodiscard]] std::pair<push, pushed> as_older(const reply& r) const {
-      return {{key, payload, delay, attempts_max}, {r.is_new ? r.id : job_id{}, r.next}};
-    }
   };
 
   /// Ends a claim, and makes its job failed without further attempts.
@@ -205,10 +201,6 @@ template <class Payload, class Key> struct queue_requests {
     fencing_token token = {};
     std::string reason = {}; ///< stays with the job until `revive`
     template <class Archive> void serialize(Archive& archive) { archive(key, token, reason); }
-
-    [[nodiscard]] std::pair<retry, reply> as_older(const reply& r) const {
-      return {{key, token}, r};
-    }
   };
 
   /// Ends a claim without counting its attempt. The job is ready after `delay`.
@@ -220,10 +212,6 @@ template <class Payload, class Key> struct queue_requests {
     fencing_token token = {};
     interval delay{0};
     template <class Archive> void serialize(Archive& archive) { archive(key, token, delay); }
-
-    [[nodiscard]] std::pair<retry, reply> as_older(const reply& r) const {
-      return {{key, token, delay}, r};
-    }
   };
 
   struct claimed_job {
@@ -386,10 +374,6 @@ template <class Payload, class Key> struct queue_requests {
     enqueue what = {};
     unique_until until = unique_until::done;
     template <class Archive> void serialize(Archive& archive) { archive(what, until); }
-
-    [[nodiscard]] std::pair<push, pushed> as_older(const reply& r) const {
-      return what.as_older({r.id, r.is_new, r.next});
-    }
   };
 
   /// Pauses or resumes a queue, even an empty queue. No attempt begins in a paused queue. `done` is
@@ -398,6 +382,7 @@ template <class Payload, class Key> struct queue_requests {
     using reply = job_reply;
     using message_id = library_message<22, Payload, Key>;
     static constexpr structure_version since{3};
+    static constexpr bool has_no_condition = true;
     Key key = {};
     bool paused = true;
     template <class Archive> void serialize(Archive& archive) { archive(key, paused); }

@@ -32,6 +32,7 @@ struct allowance {
   interval retry_after{0};     ///< time until the bucket has the permits for an equal request
   interval full_after{0};      ///< time until the bucket is full
 
+  [[nodiscard]] bool is_unmet_condition() const { return !granted; }
   friend bool operator==(const allowance&, const allowance&) = default;
   template <class Archive> void serialize(Archive& archive) {
     archive(granted, remaining, retry_after, full_after);

@@ -67,6 +67,7 @@ public:
   // -- the state machine --------------------------------------------------------------------------
 
   static constexpr structure_version machine_version{1};
+  using structure_type = topics;
   using structure_for_strings = topics<>; ///< every service describes that type
   using own_topic_requests = topics;      ///< a derived type may list other requests
   static constexpr bool quick_checks = true;

@@ -9,6 +9,7 @@
 
 #include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/file_budget.hpp>
 #include <understudy/core/tools/system_calls.hpp>
 #include <understudy/transport/blocking_call.hpp>
 
@@ -105,7 +106,7 @@ struct resolved {
             .is_shortage = is_shortage(problem)};
   const int on = 1; // sends each message without waiting for the next
   static_cast<void>(::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on));
-  return {.socket = std::move(socket)};
+  return {.socket = descriptor{understudy::detail::with_high_number(socket.release())}};
 }
 
 } // namespace detail

@@ -29,6 +29,7 @@
 #include <understudy/protocol/name_book.hpp>
 #include <understudy/protocol/switchboard.hpp>
 #include <understudy/security/credentials.hpp>
+#include <understudy/security/local_user.hpp>
 #include <understudy/security/tls_context.hpp>
 #include <understudy/transport/errands.hpp>
 #include <understudy/transport/event_loop.hpp>
@@ -73,6 +74,7 @@ struct exchange_parts {
   std::vector<member_place> voters = {};
   std::optional<security::credentials> certificates = {}; ///< the status reports their dates
   std::shared_ptr<void> renewal = nullptr;                ///< follows the files of the certificates
+  bool checks_users = false; ///< other users of this computer can connect only as clients
 };
 
 /// The state of the broker. All of it runs in the thread that has the sockets.
@@ -227,7 +229,9 @@ private:
     use([&](auto& switchboard, outbox& out) {
       const detail::file_budget budget;
       if (std::cmp_less(at.id(), budget.end_for_nodes()))
-        switchboard.accepted(id, now(), out, !std::cmp_less(at.id(), budget.end_for_clients()));
+        switchboard.accepted(id, now(), out, !std::cmp_less(at.id(), budget.end_for_clients()),
+                             parts_.checks_users
+                                 && !security::detail::is_own_user(static_cast<int>(at.id())));
       else
         switchboard.refuse(id, protocol::switchboard::files_are_short, out);
     });
@@ -291,7 +295,7 @@ private:
     std::map<member_id, protocol::known_member> members;
     for (const auto& m : now.members)
       members.emplace(m.id, protocol::known_member{m.name, protocol::endpoint_of(m.address),
-                                                   m.protocol_version, m.role == role::listener});
+                                                   m.role == role::listener});
     parts_.switchboard.learn(now.cluster, std::move(members), now.leader);
   }
 
@@ -301,7 +305,7 @@ private:
     for (const auto& [where, who] : out.met)
       meet(where, who);
     for (const auto& [where, why] : out.refused)
-      tell(seed_refused{seed_name(where), why});
+      tell(seed_refused{where.who ? name_of(where.who) : seed_name(where), why});
     for (const auto& other : out.clusters)
       tell(other);
     for (const auto who : out.introduced) {

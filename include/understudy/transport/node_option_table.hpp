@@ -39,8 +39,9 @@ public:
          {"max-voters", &node.rules.max_voters, "maximum number of voters in a new cluster"},
          {"min-voters", &node.rules.min_voters,
           "voters that stops keep in a new cluster; 1 with --expect 1"},
-         {"data", &node.directory, "existing directory for the data; default: memory", "DIR"},
+         {"data", &node.directory, "existing directory for the data", "DIR"},
          {"accept-types", &node.accept_types, "run although the types differ from the stored ones"},
+         {"accept-replay", &node.accept_replay, "run although the log now gives other replies"},
          {"log-bytes-max", &core.log_bytes_max, "size of the log while snapshots fail"}});
     table.add(
         "Between nodes",

@@ -9,6 +9,7 @@
 
 #include <understudy/actors/shell/alarm_clock.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/core/tools/file_budget.hpp>
 #include <understudy/core/tools/system_calls.hpp>
 
 #include <caf/io/abstract_broker.hpp>
@@ -89,7 +90,8 @@ private:
     }
 
     bool try_accept(socket& accepted, socket listening) {
-      accepted = ::accept4(listening, nullptr, nullptr, SOCK_CLOEXEC);
+      accepted = understudy::detail::with_high_number(
+          ::accept4(listening, nullptr, nullptr, SOCK_CLOEXEC));
       if (accepted < 0 && is_shortage(errno))
         owner.pause(errno);
       return accepted >= 0;

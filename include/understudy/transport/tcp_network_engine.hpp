@@ -78,6 +78,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   if (!renewal)
     return tl::unexpected<failure>{std::move(renewal.error())};
   auto limits = limits_of(o, wish.service);
+  limits.connection.trust.kinds = wish.kinds;
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
   auto* const started = event_loop::of(system);
@@ -109,6 +110,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                      .voters = std::move(wish.voters),
                      .certificates = o.certificates,
                      .renewal = std::move(*renewal)});
+  parts->checks_users = !o.key && !o.certificates && protocol::is_loopback(places->listen.host);
   parts->switchboard.was_at(wish.former_address);
   const auto exchange = loop_broker::start(
       loop, [parts](caf::io::broker* self) { return run_exchange(self, parts); });

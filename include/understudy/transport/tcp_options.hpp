@@ -38,7 +38,7 @@ struct tcp_options {
   /// then act as a member.
   bool insecure = false;
   interval connect_limit = std::chrono::seconds{1}; ///< timeout for connecting; > 0
-  /// Maximum protocol version, to behave like an older release. From `protocol::version_min` to
+  /// Maximum protocol version, to behave like the previous release. From `protocol::version_min` to
   /// `newest_protocol()`.
   std::uint32_t protocol_max = newest_protocol();
   /// Limits of connections. Their `certificates` and `connection.trust` are overwritten from the

@@ -35,6 +35,7 @@ small, time, #link, #forecast { color: var(--soft); }
 button, input, select, figure, dialog { max-width: 100%; padding: .6rem .8rem; font: inherit;
   color: inherit; background: var(--card); border: 1px solid var(--line); border-radius: .5rem; }
 button { cursor: pointer; }
+:disabled { cursor: not-allowed; opacity: .55; }
 :focus-visible { outline: 3px solid var(--vote); outline-offset: 2px; }
 #nodes { grid-template-columns: repeat(auto-fill, minmax(9.2rem, 1fr)); }
 .zone { grid-column: 1 / -1; margin-bottom: -.3rem; color: var(--soft); }
@@ -71,6 +72,7 @@ dialog::backdrop { background: #0009; }
   <p id="forecast" role="status"></p>
   <section id="admin" hidden>
     <h2>Admin requests</h2>
+    <p id="denied" role="status"></p>
     <div id="for-chosen" class="row">
       <button id="transfer">Make it the leader</button>
       <button id="pin"></button>

@@ -13,7 +13,7 @@ const base = location.pathname.replace(/\/$/, '');
 const list = names => new Intl.ListFormat('en').format(names);
 const number = n => n.toLocaleString('en', {maximumSignificantDigits: 3});
 const charts = [['Requests a second', ''], ['Mean commit latency', ' ms'], ['Largest lag', '']];
-let state, chosen, forecast, samples = [], others = [];
+let state, chosen, forecast, samples = [], others = [], denial = '', shownValue;
 
 // All text reaches the document through `show` and `append`, so markup in names stays text.
 function show(target, text, tone) {
@@ -83,7 +83,7 @@ function drawNodes() {
     show(part('role'), m.role.replace('_', ' '));
     show(part('seat'), m.votes ? 'has a seat' : m.pinned ? 'no seat, pinned' : 'no seat');
     show(part('lag'), m.replies ? 'lag ' + number(m.lag) : 'lag unknown');
-    show(part('health'), m.health, m.health === 'ready' ? 'good' : m.can_report && 'bad');
+    show(part('health'), m.health, m.health === 'ready' ? 'good' : 'bad');
     show(part('fate'), ...fateOf(m));
   });
 }
@@ -117,7 +117,7 @@ async function predict() {
 function drawUsage() {
   const title = u => u.member ? `${u.member.replace(/.*::/, '')} (${u.structure})` : u.structure;
   const size = u => `${u.resource.replaceAll('_', ' ')} ${u.used.toLocaleString('en')}`;
-  const all = state.usage ?? []; // a node of an older release sends none
+  const all = state.usage;
   $('data').hidden = !all.length;
   fill($('usage'), 'b', [...new Set(all.map(title))]
     .map(head => [head, all.filter(u => title(u) === head).map(size).join(', ')]));
@@ -162,6 +162,13 @@ function confirmed(question, path, options = {method: 'POST'}) {
   $('confirm').showModal();
 }
 
+// The port checks the right first, and only then finds that this path takes no POST.
+async function checkRight() {
+  const reply = await ask(base + '/../admin/status', {method: 'POST'});
+  denial = [400, 401, 403].includes(reply.status) ? (await reply.json()).detail : '';
+  draw();
+}
+
 function drawAdmin() {
   const offer = (id, question, path, label) => {
     $(id).onclick = () => confirmed(question, path);
@@ -175,10 +182,11 @@ function drawAdmin() {
   offer('leave', `Remove ${own} from the cluster and stop it?`, 'leave', `Let ${own} leave`);
   offer('version', `Use version ${version}? Older builds can then never return.`,
     'use-version?version=' + version, 'Use version ' + version);
-  if (!$('setting').length) {
+  if (!$('setting').length)
     $('setting').append(...Object.keys(state.settings).map(name => new Option(name)));
-    $('setting').onchange();
-  }
+  if (state.settings[$('setting').value] !== shownValue) $('setting').onchange();
+  show($('denied'), denial && `This page can change nothing: ${denial}.`);
+  for (const control of $('admin').querySelectorAll('button, input')) control.disabled = !!denial;
   if (!m) return;
   $('transfer').hidden = m.role !== 'follower';
   offer('transfer', `Make ${m.name} the leader?`, 'transfer?member=' + m.id);
@@ -187,7 +195,9 @@ function drawAdmin() {
   else offer('pin', `Keep ${m.name} a listener?`, 'pin?member=' + m.id, 'Pin it as a listener');
 }
 
-$('setting').onchange = () => { $('value').value = state.settings[$('setting').value]; };
+$('setting').onchange = () => {
+  $('value').value = shownValue = state.settings[$('setting').value];
+};
 $('settings').onsubmit = event => {
   event.preventDefault();
   const name = $('setting').value, value = $('value').valueAsNumber;
@@ -197,24 +207,24 @@ $('settings').onsubmit = event => {
 
 // -- the whole page -------------------------------------------------------------------------------
 
-const mayServe = m => m.health === 'ready' || !m.can_report;
+const isReady = m => m.health === 'ready';
 
 function summary() {
   const all = state.members, voters = all.filter(m => m.votes);
-  const leader = all.find(m => m.role === 'leader'), known = all.filter(m => m.can_report);
-  const reached = voters.filter(m => m.replies || !m.can_report).length;
+  const leader = all.find(m => m.role === 'leader');
+  const reached = voters.filter(m => m.replies).length;
   if (!all.length) return ['The node has not entered a cluster.'];
   if (2 * reached <= voters.length)
     return [`No majority: ${state.name} reaches ${reached} of ${voters.length} voters.`, 'bad'];
   return [(leader ? `${leader.name} leads in term ${state.term}. ` : 'No leader. ')
-    + `Ready nodes: ${known.filter(mayServe).length} of ${known.length}. Voters: ${voters.length}.`,
-    leader && all.every(mayServe) ? '' : 'bad'];
+    + `Ready nodes: ${all.filter(isReady).length} of ${all.length}. Voters: ${voters.length}.`,
+    leader && all.every(isReady) ? '' : 'bad'];
 }
 
 function draw() {
   if (!member(chosen)) chosen = forecast = undefined;
   const line = state.members.filter(m => !m.votes);
-  const ready = line.filter(m => m.rank && mayServe(m));
+  const ready = line.filter(m => m.rank && isReady(m));
   const isNext = m => m === ready.find(other => other.zone === m.zone);
   const prospect = m => !isNext(m) ? 'does not vote'
     : hasZones() ? 'is next in ' + zoneName(m.zone) : 'steps in next';
@@ -235,8 +245,9 @@ function draw() {
 }
 
 function take(next) {
-  const before = state;
+  const before = state, isNewStream = !before || document.body.className === 'stale';
   state = next;
+  if (isNewStream && state.admin) checkRight().catch(() => {});
   if (before && state.time > before.time) sample(before);
   const urls = state.members.filter(m => m.id !== state.id && /^https?:\/\//.test(m.page));
   if (urls.length) others = urls.map(m => m.page);

@@ -5,6 +5,7 @@
 /// Writes a survey as JSON for the page. Ids are strings, because they do not fit into a double.
 
 #include <understudy/core/member_name.hpp>
+#include <understudy/core/public_text.hpp>
 #include <understudy/core/setting_table.hpp>
 #include <understudy/status/status.hpp>
 
@@ -25,15 +26,18 @@ using json = nlohmann::ordered_json;
   return what.dump(-1, ' ', true, json::error_handler_t::replace); // ASCII suits all readers
 }
 
+/// Only the admin page shows the text of an exception.
+[[nodiscard]] inline std::string shown_text(const std::string& text, bool admin) {
+  return admin ? text : understudy::detail::without_exception(text);
+}
+
 /// Returns `ready`, or the member's problem.
 [[nodiscard]] inline std::string health_of(const member_status& m, const cluster_survey& all) {
   if (m.status != standing::present)
     return m.status == standing::evicted ? "evicted" : "leaving";
   if (const auto found = all.reports.find(m.id); found != all.reports.end())
     return found->second.problem.empty() ? "ready" : found->second.problem;
-  if (m.stopping)
-    return "stopped";
-  return all.can_report(m) ? "no reply" : "unknown: older release";
+  return m.stopping ? "stopped" : "no reply";
 }
 
 /// Prefers a member's own report, because this node may still know a former leader.
@@ -48,7 +52,7 @@ using json = nlohmann::ordered_json;
                                       bool admin) {
   const bool replies = all.reports.contains(m.id);
   const auto report = replies ? all.reports.at(m.id) : member_report{};
-  const auto health = health_of(m, all);
+  const auto health = shown_text(health_of(m, all), admin);
   auto commit = report.applied;
   for (const auto& other : all.reports)
     commit = std::max(commit, other.second.commit);
@@ -61,7 +65,6 @@ using json = nlohmann::ordered_json;
           {"pinned", m.pinned},
           {"machine_version", m.machine_version},
           {"replies", replies},
-          {"can_report", all.can_report(m)},
           {"health", health},
           {"why_not_voter", replies ? report.why_not_voter : health},
           {"lag", replies ? commit - report.applied : 0},
@@ -75,10 +78,11 @@ using json = nlohmann::ordered_json;
 [[nodiscard]] inline std::vector<reported_decision> decisions_of(const cluster_survey& all) {
   constexpr std::size_t shown_max = 12;
   std::vector<reported_decision> lines;
-  for (const auto& [id, report] : all.reports)
+  for (const auto& [id, report] : all.reports) {
+    for (const auto& one : report.remarks)
+      lines.push_back({{}, "remark: " + one});
     lines.insert(lines.end(), report.decisions.begin(), report.decisions.end());
-  std::erase_if(lines,
-                [](const auto& one) { return one.text.starts_with(reported_decision::share); });
+  }
   std::ranges::stable_sort(lines, {}, &reported_decision::age);
   const auto repeats = [](const auto& a, const auto& b) { return a.text == b.text; };
   lines.erase(std::unique(lines.begin(), lines.end(), repeats), lines.end());
@@ -115,7 +119,8 @@ using json = nlohmann::ordered_json;
   for (const auto& m : own.members)
     state["members"].push_back(member_json(m, all, admin));
   for (const auto& d : decisions_of(all))
-    state["decisions"].push_back({{"time", seconds{time - d.age}.count()}, {"text", d.text}});
+    state["decisions"].push_back(
+        {{"time", seconds{time - d.age}.count()}, {"text", shown_text(d.text, admin)}});
   return as_line(state);
 }
 
@@ -126,8 +131,7 @@ using json = nlohmann::ordered_json;
     if (report.forecast && (!leader || report.term > leader->term))
       leader = &report;
   if (!leader)
-    return fail(errc::no_leader,
-                "there is no forecast: the leader is missing, or runs an older release");
+    return fail(errc::no_leader, "there is no forecast: the leader is missing");
   auto voters = json::array();
   for (const auto id : leader->forecast->voters)
     voters.push_back(std::to_string(id.value));

@@ -24,6 +24,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cmath>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -39,7 +40,7 @@ namespace understudy::wire {
 
 /// Maximum nesting depth of requests and replies. Bounds the stack use for hostile input.
 inline constexpr int depth_max = 64;
-/// Maximum nesting depth of a state machine in a snapshot, from protocol version 8 on.
+/// Maximum nesting depth of a state machine in a snapshot.
 inline constexpr int state_depth_max = 4'096;
 
 /// The exception that the archives throw. `decode` turns it into `errc::undecodable`.
@@ -101,6 +102,22 @@ inline constexpr field_versions unversioned{.used = 0, .known = 0};
 
 namespace detail {
 
+/// While it exists, the archives of its thread give equal values equal bytes in each process. They
+/// sort unordered containers, and drop the sign of a NaN, which depends on the compiler.
+class canonical_encoding {
+public:
+  explicit canonical_encoding(bool is_on = true) : outer_{std::exchange(is_on_, is_on)} {}
+  canonical_encoding(const canonical_encoding&) = delete;
+  canonical_encoding& operator=(const canonical_encoding&) = delete;
+  ~canonical_encoding() { is_on_ = outer_; }
+
+  [[nodiscard]] static bool is_on() { return is_on_; }
+
+private:
+  static inline thread_local bool is_on_ = false;
+  bool outer_;
+};
+
 /// Maximum part of a long value that passes through the buffer of a sink or a source at once.
 inline constexpr std::size_t step_bytes = std::size_t{64} << 10;
 
@@ -133,7 +150,9 @@ public:
     return later_ ? later_->archive_for(version) : nullptr;
   }
 
-  [[nodiscard]] item_order order() const { return versions_.order; }
+  [[nodiscard]] item_order order() const {
+    return canonical_encoding::is_on() ? item_order::sorted : versions_.order;
+  }
 
   /// Returns true if a value had fields that are not in this archive.
   [[nodiscard]] bool skipped_fields() const { return skipped_; }
@@ -263,7 +282,10 @@ public:
 
   /// Internal: writes one value, whose parts alone go to a tracer.
   template <class T> void write_value(const T& value) {
-    if constexpr (detail::plain_number<T>) {
+    if constexpr (detail::plain_number<T> && std::is_floating_point_v<T>) {
+      write_numbers(std::isnan(value) && detail::canonical_encoding::is_on() ? std::fabs(value)
+                                                                             : value);
+    } else if constexpr (detail::plain_number<T>) {
       write_numbers(value);
     } else if constexpr (detail::serializes_itself<T, output_archive,
                                                    cereal::traits::is_output_serializable>) {
@@ -303,6 +325,14 @@ public:
     if (size > capacity_ - size_) [[unlikely]]
       return write_long(next, size, width);
     append(next, size, width);
+  }
+
+  /// Writes the same bytes as `archive(value)` for each of `count` values.
+  template <number T> void write_block(const T* values, std::size_t count) {
+    if constexpr (std::is_floating_point_v<T>)
+      if (detail::canonical_encoding::is_on())
+        return static_cast<void>(std::for_each_n(values, count, [&](T x) { write_value(x); }));
+    write(values, count * sizeof(T), sizeof(T));
   }
 
   /// Writes the same bytes as `archive(values...)`, with one check for space.
@@ -583,7 +613,9 @@ template <class T> void load(input_archive& archive, cereal::NameValuePair<T>& n
 template <class T>
   requires number<detail::item_of<T>>
 void save(output_archive& archive, const cereal::BinaryData<T>& run) {
-  archive.write(run.data, static_cast<std::size_t>(run.size), sizeof(detail::item_of<T>));
+  using item = detail::item_of<T>;
+  archive.write_block(static_cast<const item*>(run.data),
+                      static_cast<std::size_t>(run.size) / sizeof(item));
 }
 template <class T>
   requires number<detail::item_of<T>>

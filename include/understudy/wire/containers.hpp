@@ -166,7 +166,7 @@ inline void load(input_archive& archive, bytes& data) {
 template <class T, class A> void save(output_archive& archive, const std::vector<T, A>& items) {
   if constexpr (number<T> && !std::same_as<T, bool>) {
     archive.write_size(items.size());
-    archive.write(items.data(), items.size() * sizeof(T), sizeof(T));
+    archive.write_block(items.data(), items.size());
   } else {
     detail::save_items(archive, items);
   }

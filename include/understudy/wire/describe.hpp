@@ -113,7 +113,7 @@ private:
     walk(minimal_type<T>{});
     auto& own = set_copy<T>();
     own.type = &typeid(T);
-    own.takes_bytes = std::is_class_v<T> || is_specialized<T>;
+    own.is_indirect = std::is_class_v<T> || is_specialized<T>;
     if constexpr (std::is_enum_v<T>) {
       own.codes = codes_of<T>;
       name_values_of<T>();
@@ -244,7 +244,7 @@ private:
     add_fields_of(const_cast<T&>(value)); // `serialize` only reads when it saves
     if constexpr (Named) {
       using lister = typename decltype(lister_of<T>())::type;
-      current().takes_bytes = is_specialized<T> || !lists_fields_itself<T>;
+      current().is_indirect = is_specialized<T> || !lists_fields_itself<T>;
       current().ignores_unknown_fields = requires { requires T::ignores_unknown_fields; };
       if constexpr (codable<T>)
         confirm_fields(value_writer{__builtin_addressof(value)});
@@ -402,8 +402,8 @@ private:
 /// `serialize` throws.
 template <bool Named = true, class T>
 [[nodiscard]] shared_description description_of(const T& value, field_versions versions = {},
-                                                json_form shown = json_form::compatible) {
-  describing_archive<Named> archive{versions, shown};
+                                                naming names = naming::json) {
+  describing_archive<Named> archive{versions, names};
   archive.walk_whole(value);
   return archive.result();
 }

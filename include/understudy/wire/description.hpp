@@ -7,7 +7,6 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/wire/archive.hpp>
-#include <understudy/wire/json_form.hpp>
 #include <understudy/wire/spelling.hpp>
 #include <understudy/wire/versioned.hpp>
 
@@ -41,6 +40,12 @@ enum class form : std::uint8_t {
   dictionary, ///< a list of tuples, each with a unique text and a value
   record,     ///< has a part for each field
   recursive,  ///< stands for `enclosing`
+};
+
+/// Chooses the names and the nesting of fields.
+enum class naming : std::uint8_t {
+  json,
+  recorded, ///< for the keys in the files of `check_compatibility`, which must never change
 };
 
 /// The length of one tick of a duration, as a fraction of seconds.
@@ -82,22 +87,21 @@ struct description {
   /// Constructs a record, and encodes it. Null for a field, which its record initializes.
   void (*write_fresh)(output_archive&) = nullptr;
 
-  bool takes_bytes = false;   ///< `json_form::compatible` has it in base64, although it is known
-  bool shows_bytes = false;   ///< `takes_bytes`, and that form is in use
-  bool is_renumbered = false; ///< its fields have other positions in `json_form::compatible`
+  /// It is encoded by `save_minimal` of a class, by a function in the namespace `cereal`, or by a
+  /// function that `cereal::specialize` chooses.
+  bool is_indirect = false;
 
   // A field or an alternative has these properties too.
 
-  std::string name;                  ///< its position, if it has no unique name
-  std::string alias;                 ///< its name in the other `json_form`, if that differs
-  std::uint32_t since = 1;           ///< from `added_in`
-  bytes initial;                     ///< with its added fields in place; each record has it
+  std::string name;        ///< its position, if it has no unique name
+  std::string weak_name;   ///< replaces the position in JSON, unless another part has that name
+  std::uint32_t since = 1; ///< from `added_in`
+  bytes initial;           ///< with its added fields in place; each record has it
   std::optional<std::size_t> offset; ///< in its record; none: `serialize` passes a temporary
   std::size_t extent = 0;            ///< bytes in memory
   bool is_base = false;
 
   [[nodiscard]] const description& resolved() const { return enclosing ? *enclosing : *this; }
-  [[nodiscard]] detail::form shown_form() const { return shows_bytes ? form::opaque : form; }
 
   /// Returns true if the bytes of a value can depend on earlier values in its archive.
   [[nodiscard]] bool may_have_class_version() const;
@@ -120,7 +124,7 @@ using shared_description = std::shared_ptr<const description>;
 /// innermost open description.
 class description_builder {
 public:
-  description_builder(field_versions versions, json_form shown);
+  description_builder(field_versions versions, naming names);
   description_builder(const description_builder&) = delete;
   description_builder& operator=(const description_builder&) = delete;
   ~description_builder();
@@ -173,7 +177,7 @@ private:
   std::vector<std::string> name_fields(const declared_fields& declared, std::size_t start);
   [[nodiscard]] bytes encoded(value_writer value) const;
 
-  const json_form shown_;
+  const naming names_;
   std::shared_ptr<description> root_;
   std::vector<level> open_;
 };

@@ -91,15 +91,12 @@ inline void name_by_position(description& whole) {
 }
 
 /// Replaces each base class with its fields.
-inline void flatten_bases(description& record, json_form shown) {
+inline void flatten_bases(description& record, naming names) {
   for (auto at = record.parts.begin(); at != record.parts.end();) {
-    bool flattens = at->is_base && at->form == form::record && !at->class_version && !at->recurs
-                    && at->since == 1;
-    // A part with an alias is the first field of a base. The compatible form takes it for the base.
-    const bool if_compatible = flattens && !at->takes_bytes;
-    flattens = shown == json_form::readable ? flattens && at->alias.empty() : if_compatible;
-    if (flattens != if_compatible || (flattens && at->is_renumbered))
-      record.is_renumbered = true;
+    // A part with a weak name is the first field of a base, and not that base.
+    const bool flattens = at->is_base && at->form == form::record && !at->class_version
+                          && !at->recurs && at->since == 1
+                          && (names == naming::json ? at->weak_name.empty() : !at->is_indirect);
     if (!flattens) {
       ++at;
       continue;
@@ -113,22 +110,20 @@ inline void flatten_bases(description& record, json_form shown) {
   }
 }
 
-/// Completes a description, whose names are those of the compatible form until then.
-inline void show_as(json_form shown, description& type) {
-  if (type.takes_bytes && type.may_have_class_version()) // a body with both forms would repeat it
+/// Makes the decisions that need the whole description.
+inline void complete(description& type, naming names) {
+  if (type.is_indirect && type.may_have_class_version()) // callers expect base64 for it
     type.form = form::opaque;
-  type.takes_bytes = type.takes_bytes && type.copy && type.form != form::opaque;
-  type.shows_bytes = type.takes_bytes && shown == json_form::compatible;
+  type.is_indirect = type.is_indirect && type.copy && type.form != form::opaque;
   for (auto& part : type.parts) {
-    show_as(shown, part);
-    if (std::ranges::any_of(type.parts, [&](const description& other) {
-          return &other != &part && (other.name == part.alias || other.alias == part.alias);
-        }))
-      part.alias.clear();
-    if (shown == json_form::readable && !part.alias.empty())
-      part.name.swap(part.alias);
-    if (type.is_renumbered)
-      part.alias.clear();
+    complete(part, names);
+    const auto is_rival = [&](const description& other) {
+      return &other != &part && (other.name == part.weak_name || other.weak_name == part.weak_name);
+    };
+    if (names == naming::json && !part.weak_name.empty()
+        && std::ranges::none_of(type.parts, is_rival))
+      part.name = part.weak_name;
+    part.weak_name.clear();
   }
 }
 
@@ -137,14 +132,14 @@ UNDERSTUDY_SEAM bool description::may_have_class_version() const {
          || std::ranges::any_of(parts, &description::may_have_class_version);
 }
 
-UNDERSTUDY_SEAM description_builder::description_builder(field_versions versions, json_form shown)
-    : versions_{versions}, shown_{shown}, root_{std::make_shared<description>()},
+UNDERSTUDY_SEAM description_builder::description_builder(field_versions versions, naming names)
+    : versions_{versions}, names_{names}, root_{std::make_shared<description>()},
       open_{level{root_.get()}} {}
 
 UNDERSTUDY_SEAM description_builder::~description_builder() = default;
 
 UNDERSTUDY_SEAM shared_description description_builder::result() {
-  show_as(shown_, *root_);
+  complete(*root_, names_);
   return std::move(root_);
 }
 
@@ -178,7 +173,7 @@ UNDERSTUDY_SEAM void description_builder::name_alternatives() {
       part.name = &part == &own.parts.front() ? "value" : "error";
     else if (part.type
              && (part.form == form::record || part.form == form::opaque || part.enclosing
-                 || part.takes_bytes))
+                 || part.is_indirect))
       part.name = plain_name(*part.type);
   name_by_position(own);
 }
@@ -268,7 +263,7 @@ description_builder::name_fields(const declared_fields& declared, std::size_t st
     for (auto& part : own.of->parts) {
       is_covered = is_covered || !part.offset || *part.offset - offset < size;
       if (part.name.empty() && part.offset == offset && part.extent == size)
-        (declared.is_simple ? part.name : part.alias) = names[i];
+        (declared.is_simple ? part.name : part.weak_name) = names[i];
     }
     if (is_covered)
       continue;
@@ -279,7 +274,7 @@ description_builder::name_fields(const declared_fields& declared, std::size_t st
     own.of->form = form::opaque;
   else if (is_doubtful) // the positions are right for each value
     for (auto& part : own.of->parts)
-      part.alias.clear();
+      part.weak_name.clear();
   return omitted;
 }
 
@@ -299,7 +294,7 @@ UNDERSTUDY_SEAM void description_builder::finish_record(const declared_fields& d
   auto& own = current();
   // A temporary is typically a count, or a flag that decides about further fields.
   const auto is_obscure = [&](const description& part) {
-    return (!part.offset && (part.name.empty() || own.takes_bytes))
+    return (!part.offset && (part.name.empty() || own.is_indirect))
            || (part.form == form::opaque && !part.copy);
   };
   if (own.form == form::opaque || std::ranges::any_of(own.parts, is_obscure)) {
@@ -307,12 +302,12 @@ UNDERSTUDY_SEAM void description_builder::finish_record(const declared_fields& d
     return;
   }
   for (const auto& part : own.parts)
-    own.takes_bytes = own.takes_bytes || (part.takes_bytes && !part.copy);
+    own.is_indirect = own.is_indirect || (part.is_indirect && !part.copy);
   if (declared.spelling)
     own.omitted = name_fields(declared, 0);
   for (auto& part : own.parts)
     part.is_base = part.name.empty() && (part.is_base || (declared.has_base && part.offset == 0U));
-  flatten_bases(own, shown_);
+  flatten_bases(own, names_);
   name_by_position(own);
 }
 

@@ -2,15 +2,13 @@
 #pragma once
 
 /// \file
-/// Chooses the JSON of the types that have two forms. docs/reference/types.md lists them.
+/// Provides the optional argument of `describe`, `encode_json` and `decode_json`.
 
 #include <cstdint>
 
 namespace understudy {
 
-enum class json_form : std::uint8_t {
-  compatible, ///< positions and base64 wherever callers of release 0.5.0 expect them
-  readable,   ///< all names and values that are known
-};
+/// JSON has one form, with all names and values that are known. So the argument has no effect.
+enum class json_form : std::uint8_t { readable };
 
 } // namespace understudy

@@ -29,6 +29,7 @@ struct build_types {
   std::function<type_lister> list = {};
   bool overrides = false; ///< an operator accepts all differences
   bool is_kind = false;
+  understudy::detail::structure_list structures = {};
 
   /// Returns the layout for a record. Only a state machine has its queries there, and
   /// the digest leaves them out.
@@ -54,9 +55,14 @@ struct build_types {
   /// Returns true if a record of this build would guard all that `stored` guards, and more.
   [[nodiscard]] bool extends(const recorded_layout& stored) const;
 
-  /// Fails with `version_unsupported` if a mark above the build's version keeps it from encoding
-  /// its state or one of its commands.
-  [[nodiscard]] expected<void> check_marks() const;
+  /// Fails with `version_unsupported` if a `serialize` leaves out a field, or if a mark above the
+  /// build's version keeps it from encoding its state or one of its commands.
+  [[nodiscard]] expected<void> check_own() const;
+
+  /// Fails with `version_unsupported` if a time of `steady_clock` is in a field that `stored` does
+  /// not have. Otherwise returns a warning about such fields, or an empty text. Without `stored`,
+  /// the data is older than any record.
+  [[nodiscard]] expected<std::string> check_clocks(const recorded_layout* stored) const;
 
   /// Returns each added field as `type::field`, by its version. Leaves out the queries of a kind.
   [[nodiscard]] std::multimap<std::uint32_t, std::string> marks() const;
@@ -78,7 +84,7 @@ struct build_types {
 [[nodiscard]] inline build_types types_of(const machine_port& blank, bool overrides = false) {
   const std::shared_ptr<const machine_port> own = blank.copy();
   return {[own](layout_writer& to, std::uint32_t version) { own->list_types(to, version); },
-          overrides};
+          overrides, false, blank.kind().structures};
 }
 
 } // namespace understudy::wire::detail

@@ -4,8 +4,9 @@
 /// \file
 /// Compares a recorded layout with that of a build.
 ///
-/// Two differences prove that the build would misread the data: a recorded name has moved, or the
-/// bytes differ outside of all types with their own `load`. Each other difference is a doubt.
+/// A difference proves that the build would misread the data if a recorded name has moved. So does
+/// one in the bytes, their sign or their unit of time, outside of all types with their own `load`.
+/// Each other difference is a doubt.
 
 #include <understudy/wire/layout_node.hpp>
 
@@ -13,6 +14,7 @@
 #include <cstddef>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -25,6 +27,7 @@ public:
   std::set<std::string> proofs;
   std::set<std::string> doubts;
   std::string unmarked;         ///< a new field without a mark, as `type::field`
+  bool changes_meaning = false; ///< a proof concerns a sign or a unit of time
   bool has_new_request = false; ///< or a new member
   bool grows = false;   ///< the build appends a choice or an enumerator, or raises a class version
   bool shrinks = false; ///< the record does so
@@ -133,14 +136,33 @@ private:
            && llvm.parts.size() == 1 && llvm.parts[0].type == "long long";
   }
 
+  /// Returns the unit of a duration, or the sign of an integer. A `char` holds text, and has none.
+  [[nodiscard]] static std::string_view meaning_of(const layout_node& one) {
+    const std::string_view name = one.type;
+    if (name.starts_with("std::chrono::duration"))
+      return name.substr(std::min(name.find("ratio<"), name.size()));
+    if (one.sort != shape_sort::integer || name.empty() || name == "bool"
+        || name.starts_with("char") || name == "wchar_t")
+      return {};
+    return name.starts_with("unsigned") ? "unsigned" : "signed";
+  }
+
+  void note_meaning(bool differs, const place& at, const std::string& what) {
+    changes_meaning = changes_meaning || (differs && at.is_strict);
+    note(differs && at.is_strict, at, what);
+  }
+
   void compare_alike(const layout_node& before, const layout_node& now, place at) {
     using enum shape_sort;
+    const auto [meant, means] = std::pair{meaning_of(before), meaning_of(now)};
     if (before.type != now.type && !before.type.empty() && !now.type.empty())
-      note(false, at, "the type `" + before.type + "` is now `" + now.type + '`');
+      note_meaning(meant != means && !meant.empty() && !means.empty(), at,
+                   "the type `" + before.type + "` is now `" + now.type + '`');
     if (is_of_two_libraries(before, now) || is_of_two_libraries(now, before))
-      return note(false, at,
-                  "its unit of time may have changed. A cluster must keep one standard library, "
-                  "because libc++ reads a time point of libstdc++ 1,000 times too late");
+      return note_meaning(
+          true, at,
+          "its unit of time may have changed. A cluster must keep one standard library, "
+          "because libc++ reads a time point of libstdc++ 1,000 times too late");
     if (now.sort == integer)
       return compare_enumerators(before, now, at);
     if (now.sort == record && !now.type.empty() && !now.type.starts_with("std::"))

@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -170,17 +171,22 @@ UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& 
   if (!found.proofs.empty() && !overrides)
     return fail(errc::version_unsupported,
                 "this build would misread the data of " + version + ": " + first_lines(found.proofs)
-                    + (found.unmarked.empty()
+                    + (found.changes_meaning ? ". Restore the type, and add a field with the new "
+                                               "one. If the stored values keep their meaning, "
+                                               "start each node once with --accept-types"
+                       : found.unmarked.empty()
                            ? ". Restore the released order, types and marks, and only append"
                            : ". Write `using added = understudy::added_fields<N, &" + found.unmarked
                                  + ">;`, where N is a new version"));
+  const auto clocks = is_kind ? expected<std::string>{} : check_clocks(&stored);
   found.doubts.merge(found.proofs);
-  if (found.doubts.empty())
-    return {};
+  if (!clocks || found.doubts.empty())
+    return clocks;
   return "the types differ from those of " + version + ": " + first_lines(found.doubts)
          + (found.has_new_request ? ". Write `static constexpr std::uint32_t since = N;` in a new "
                                     "request, and `adds_member<N, TAG>` for a new member"
-                                  : "");
+                                  : "")
+         + (clocks->empty() ? "" : ". ") + *clocks;
 }
 
 UNDERSTUDY_SEAM std::vector<std::string> build_types::members_in(std::uint32_t version) const {
@@ -198,13 +204,44 @@ UNDERSTUDY_SEAM bool build_types::extends(const recorded_layout& stored) const {
   return found.grows && !found.shrinks && found.proofs.empty();
 }
 
-UNDERSTUDY_SEAM expected<void> build_types::check_marks() const {
+UNDERSTUDY_SEAM expected<void> build_types::check_own() const {
   layout_tracer traced{trace_mode::all_fields};
   trace_types(*this, UINT32_MAX, traced);
   if (const auto lines = unknown_marks(traced, true); !lines.empty() && !overrides)
     return fail(errc::version_unsupported,
                 "this build cannot encode its own types: " + first_lines(lines));
+  if (!traced.omitted().empty() && !overrides)
+    return fail(errc::version_unsupported,
+                "this build would lose data: " + first_lines(traced.omitted()));
   return {};
+}
+
+UNDERSTUDY_SEAM expected<std::string>
+build_types::check_clocks(const recorded_layout* stored) const {
+  if (!list)
+    return {};
+  layout_tracer traced{trace_mode::all_fields};
+  trace_types(*this, UINT32_MAX, traced);
+  if (is_kind)
+    drop_queries(traced.result());
+  else
+    std::ranges::for_each(traced.result().parts, drop_queries);
+  std::set<std::string> own, recorded;
+  find_fields(traced.result(), std::mem_fn(&layout_node::is_steady), own);
+  if (own.empty())
+    return {};
+  const auto is_time = [](const layout_node& one) {
+    return one.sort == shape_sort::record && one.type.empty() && one.parts.size() == 1
+           && one.parts[0].sort == shape_sort::record;
+  };
+  if (stored && !stored->types.empty())
+    find_fields(decode_layout(stored->types), is_time, recorded);
+  const std::string why = ": a time of steady_clock counts from the boot of one computer, so it is "
+                          "wrong on any other. Use understudy::log_time, or system_clock";
+  if (!stored || overrides || std::ranges::includes(recorded, own))
+    return first_lines(own) + why + ", in a new field";
+  std::erase_if(own, [&](const std::string& one) { return recorded.contains(one); });
+  return fail(errc::version_unsupported, first_lines(own) + why);
 }
 
 UNDERSTUDY_SEAM std::multimap<std::uint32_t, std::string> build_types::marks() const {

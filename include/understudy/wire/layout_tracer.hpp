@@ -205,6 +205,7 @@ private:
     if (of.declared.spelling)
       own.names = names_in(of.declared.spelling);
     own.made.type = type_name(of);
+    own.made.is_steady = of.is_steady;
     own.made.has_own_load = of.has_own_load && !is_versioned(of);
     const bool is_number = of.sort == shape_sort::integer || of.sort == shape_sort::real;
     own.made.size = static_cast<std::uint32_t>(is_number ? own.extent : of.count);
@@ -215,7 +216,7 @@ private:
     note_own_bytes();
     if (is_versioned(of) && !std::exchange(own.made.has_own_load, true))
       own.made.size = class_versions_[*of.type] + 1;
-    if (!own.has_other_data)
+    if (!own.has_other_data && !of.is_opaque)
       note_omissions(own);
   }
 

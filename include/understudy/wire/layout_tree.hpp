@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,20 @@ inline void drop_appended_queries(layout_node& one, layout_node& other) {
     a.erase(i, a.end());
     b.erase(j, b.end());
   }
+}
+
+/// Adds the name of each field whose type `is_wanted`, or contains such a type without a name.
+template <class Test>
+void find_fields(const layout_node& whole, Test is_wanted, std::set<std::string>& to,
+                 std::string owner = {}, std::string name = {}) {
+  if (!whole.name.empty())
+    name = (owner.empty() ? "" : owner + "::") + whole.name;
+  if (whole.sort == shape_sort::record && !whole.type.empty())
+    name = owner = whole.type;
+  if (is_wanted(whole))
+    to.insert(name);
+  for (const auto& one : whole.parts)
+    find_fields(one, is_wanted, to, owner, name);
 }
 
 struct marked_field {

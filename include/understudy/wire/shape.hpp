@@ -12,6 +12,7 @@
 #include <understudy/wire/spelling.hpp>
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -52,6 +53,8 @@ struct shape {
   /// Set if the type has more data than the base whose `serialize` it inherits: that base's bytes.
   std::optional<std::size_t> inherited_bytes = {};
   bool has_unique_keys = false; ///< its first part is the key of a map or a set
+  bool is_steady = false;       ///< a time point of `steady_clock`
+  bool is_opaque = false; ///< it declares that its `serialize` may choose fields by their values
 };
 
 class tracer {
@@ -135,12 +138,19 @@ template <class T> consteval std::optional<std::size_t> inherited_bytes() {
   return {};
 }
 
+template <class T> inline constexpr bool is_steady_time = false;
+template <class Unit>
+inline constexpr bool is_steady_time<std::chrono::time_point<std::chrono::steady_clock, Unit>>
+    = true;
+
 template <class T> consteval shape record_shape() {
   shape made{.sort = shape_sort::record, .unfold = unfold_value<T>, .type = &typeid(T)};
+  made.is_steady = is_steady_time<T>;
   if constexpr (is_application_type<T>()) {
     static_assert(plain_struct<T> || !marks_added_fields<T>,
                   "a struct with a serialize marks its fields with added_in: remove `added`");
     made.is_foreign = true;
+    made.is_opaque = requires { requires T::is_opaque; };
     made.is_plain = plain_struct<T>;
     if constexpr (!plain_struct<T> && !std::is_empty_v<T>
                   && !cereal::traits::has_member_serialize<T, output_archive>::value

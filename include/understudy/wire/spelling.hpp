@@ -311,7 +311,7 @@ struct declared_fields {
   const void* object = nullptr; ///< in which `places` lie
   std::span<const field_place> places = {};
   const char* spelling = nullptr;
-  bool is_simple = true; ///< false: `json_form::compatible` has positions instead of the names
+  bool is_simple = true; ///< false: each name becomes a `description::weak_name`
   bool has_base = false;
 };
 

@@ -69,14 +69,24 @@ using value_copier
 /// Writes the map of the added fields of `value`, unless it has none.
 UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions);
 
-/// Takes one warning about skipped layers, and is then cleared. The start of a node or client sets
-/// it.
-inline std::atomic<void (*)(std::string_view)> skipped_layers_log = nullptr;
+/// True once this process has skipped a layer.
+inline std::atomic<bool> has_skipped_layers = false;
 
-/// Reads `value` from `data`, whose last `layers_bytes` are the map. Throws `malformed`. It warns
-/// of skipped layers if `what` names the value.
-UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size_t layers_bytes,
-                                      value_reader value, std::string_view what = {});
+/// Reads `value` from `data`, whose last `layers_bytes` are the map. Throws `malformed`. Returns
+/// the version of a layer that it has skipped, or 0.
+UNDERSTUDY_SEAM std::uint32_t read_with_layers(std::span<const std::byte> data,
+                                               std::size_t layers_bytes, value_reader value);
+
+// See wire/partial_types.hpp.
+UNDERSTUDY_SEAM void note_partial(value_writer value, std::uint32_t skipped);
+UNDERSTUDY_SEAM void refuse_partial(value_writer value);
+
+/// Throws `malformed` if a caller's command or message could erase fields that its build lacks.
+template <class T> void check_whole([[maybe_unused]] const T& request) {
+  if constexpr (codable<T>)
+    if (has_skipped_layers.load(std::memory_order_relaxed)) [[unlikely]]
+      refuse_partial(value_writer{std::addressof(request)});
+}
 
 /// See `oldest_version_for`.
 [[nodiscard]] UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy);
@@ -156,9 +166,11 @@ template <codable T>
 
 } // namespace detail
 
-/// Reads layered bytes. Skips the layers for which `T` has no fields.
+/// Reads layered bytes. Skips the layers for which `T` has no fields. That counts for
+/// `check_whole`, unless the writer `adds_all_layers`, whatever version is in use.
 template <codable T>
-[[nodiscard]] expected<T> decode_layered(std::span<const std::byte> data, std::string_view what) {
+[[nodiscard]] expected<T> decode_layered(std::span<const std::byte> data, std::string_view what,
+                                         bool adds_all_layers = false) {
   expected<T> result{T{}};
   bool duplicates = false; // keys may differ only in their added fields
   auto done = read_all(data, what, [&](input_archive& archive) {
@@ -169,8 +181,11 @@ template <codable T>
       return;
     // The first pass has found where the layers begin. The second pass reads them too.
     result.emplace();
-    detail::read_with_layers(data, archive.take(archive.left()).size(),
-                             detail::value_reader{std::addressof(*result)}, what);
+    if (const auto skipped
+        = detail::read_with_layers(data, archive.take(archive.left()).size(),
+                                   detail::value_reader{std::addressof(*result)});
+        skipped > 0 && !adds_all_layers)
+      detail::note_partial(detail::value_writer{std::addressof(*result)}, skipped);
   });
   if (!done)
     return detail::unreadable(data, std::move(done.error()));

@@ -5,6 +5,7 @@
 #include <understudy/core/seam.hpp>
 #include <understudy/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
+#include <understudy/wire/partial_types.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstddef>
@@ -91,8 +92,8 @@ UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_
     to(added);
 }
 
-UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size_t layers_bytes,
-                                      value_reader value, std::string_view what) {
+UNDERSTUDY_SEAM std::uint32_t read_with_layers(std::span<const std::byte> data,
+                                               std::size_t layers_bytes, value_reader value) {
   layer_map all;
   if (layers_bytes > 0
       && (!decode_into(data.last(layers_bytes), "layers", all) || all.empty()
@@ -103,10 +104,16 @@ UNDERSTUDY_SEAM void read_with_layers(std::span<const std::byte> data, std::size
   first.select({.used = 1}, &added);
   value(first);
   added.finish();
-  if (const auto skipped = added.first_skipped(); skipped > 0 && !what.empty())
-    if (const auto log = skipped_layers_log.exchange(nullptr))
-      log("understudy: a " + std::string{what} + " has fields of version " + std::to_string(skipped)
-          + ", which this build skips. Writing the value back erases them, so update this program");
+  return added.first_skipped();
+}
+
+UNDERSTUDY_SEAM void note_partial(value_writer value, std::uint32_t skipped) {
+  read_in_part.add(value, skipped);
+  has_skipped_layers = true;
+}
+
+UNDERSTUDY_SEAM void refuse_partial(value_writer value) {
+  read_in_part.refuse(value);
 }
 
 UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> data, failure&& why) {

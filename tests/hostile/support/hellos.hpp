@@ -7,6 +7,7 @@
 #include <understudy/protocol/frame.hpp>
 #include <understudy/protocol/hello.hpp>
 #include <understudy/protocol/message_codec.hpp>
+#include <understudy/protocol/start_report.hpp>
 
 #include <doctest/doctest.h>
 
@@ -27,18 +28,19 @@ using understudy::protocol::frame_kind;
 using understudy::protocol::hello;
 using understudy::protocol::peer_role;
 
-/// Version 3 is the newest in which a node may send everything at once. Later it has to wait until
-/// its starts are accepted.
 [[nodiscard]] inline hello hello_of(peer_role role, std::uint64_t id,
                                     const std::string& name = "stranger") {
-  return {.protocol_max = 3, .role = role, .id = {id}, .start = id, .name = name};
+  return {.role = role, .id = {id}, .start = id, .name = name};
 }
 
-/// Returns the hello and, without a key, the service frame that must follow it, here empty.
+/// Returns the hello and, without a key, the service and the starts that must follow it, here
+/// empty.
 [[nodiscard]] inline std::vector<frame> introduction_of(const hello& own) {
   std::vector<frame> all{understudy::protocol::encode(own)};
   if (!own.keyed)
     all.push_back({frame_kind::service, {}});
+  if (!own.keyed && own.role == peer_role::node)
+    all.push_back(understudy::protocol::encode(understudy::protocol::start_report{}));
   return all;
 }
 

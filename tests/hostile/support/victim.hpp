@@ -62,7 +62,7 @@ public:
   /// Returns the head and body of the HTTP response, or an empty string on a timeout.
   [[nodiscard]] std::string ask(const std::string& what, const std::string& body = {}) const {
     stranger caller{http_};
-    caller.say(what + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: "
+    caller.say(what + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                + std::to_string(body.size()) + "\r\n\r\n" + body);
     return caller.hear_all();
   }
@@ -142,6 +142,8 @@ private:
       all.insert(all.end(), {"--seed", here + std::to_string(seed->port())});
     else
       all.emplace_back("--found");
+    if (std::ranges::count(more, "--data") == 0)
+      all.emplace_back("--in-memory");
     all.insert(all.end(), more.begin(), more.end());
     if (files_max > 0)
       all.insert(all.begin(), {"/usr/bin/prlimit", "--nofile=" + std::to_string(files_max)});

@@ -4,7 +4,7 @@ project(service LANGUAGES CXX)
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 28caaaa9434d291a8f4e9d5520808789772d01bf)
+  GIT_TAG 962fc019dac8ef2d340ff86017f859d09a077203)
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)

@@ -159,7 +159,7 @@ private:
   const auto where = protocol::parse_host_and_port(host_and_port);
   REQUIRE_MESSAGE(where, host_and_port);
   auto line = dial(where->host, where->port, 1s);
-  const std::string asked = "GET /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+  const std::string asked = "GET /status HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
   if (!line.socket || ::send(line.socket.get(), asked.data(), asked.size(), MSG_NOSIGNAL) < 0)
     return {};
   std::string answer;
@@ -216,6 +216,8 @@ public:
       const auto own = *data_ + "/" + one.name;
       std::filesystem::create_directory(own);
       command.insert(command.end(), {"--data", own});
+    } else {
+      command.emplace_back("--in-memory");
     }
     if (nodes.empty())
       command.emplace_back("--found");

@@ -38,6 +38,7 @@ inline configuration_ptr some_configuration() {
   made->outgoing = {{1}, {2}, {3}};
   made->departed = {{{9}, {40}}};
   made->forgotten = {30};
+  made->protocol_version = 1;
   return made;
 }
 
@@ -234,7 +235,7 @@ inline std::vector<peer_message> messages_of_version_6() {
           turn_request{{6}},
           turn_reply{{7}, true},
           restore_report{.expect = 3,
-                         .self = {.id = {1}, .name = "a", .start = 2},
+                         .self = {.id = {1}, .name = "a", .start = 2, .protocol_version = 1},
                          .restores = true,
                          .offer = {{{4}, {{5}, {6}}}, "torn"},
                          .number = 7,
@@ -246,10 +247,11 @@ inline std::vector<peer_message> messages_of_version_6() {
 
 /// Returns samples of the messages that version 8 has added, and of the mark of a stop.
 inline std::vector<peer_message> of_version_8() {
-  const configuration marked{.cluster = {1},
-                             .members = {{.id = {2}, .pinned = true, .stopping = true}},
-                             .voters = {{2}},
-                             .protocol_version = 8};
+  const configuration marked{
+      .cluster = {1},
+      .members = {{.id = {2}, .pinned = true, .protocol_version = 1, .stopping = true}},
+      .voters = {{2}},
+      .protocol_version = 8};
   return {stop_report{stop_kind::step_aside, stop_step::announced, {3}}, stop_decided{{4}},
           silence_report{{{{5}, interval{6}}}},
           enter_reply{.roster = {{7}, std::make_shared<const configuration>(marked)}}};

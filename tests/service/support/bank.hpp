@@ -142,7 +142,7 @@ struct bank {
   template <class Archive> void serialize(Archive& archive) {
     if (Archive::is_saving::value && !is_writable)
       throw std::runtime_error{"no ink"};
-    archive(paid, enrolled, customers);
+    archive(paid, enrolled, customers, understudy::not_stored(is_mended, is_writable));
   }
 };
 

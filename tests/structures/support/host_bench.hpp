@@ -58,6 +58,7 @@ public:
       return {began, on_thread};
     }
     [[nodiscard]] bool has_doubted() const override { return doubts; }
+    [[nodiscard]] mail::address awaited() const override { return target; }
     void end_doubt() override { is_doubted = false; }
     void stop() override { stops = true; }
 
@@ -65,6 +66,7 @@ public:
     mail::activation_start start;
     std::optional<mail::timed_work> open;
     std::optional<instant> began;
+    mail::address target; ///< of its open request
     interval on_thread{0};
     bool has_thread = false;
     bool stops = false;
@@ -86,8 +88,8 @@ public:
     return actors.contains(name) && actors.at(name)->open;
   }
 
-  void start_host(std::uint32_t format = 2) {
-    use_version(format);
+  void start_host() {
+    use_version(structures::mailboxes::version_in(protocol_newest));
     host.emplace(*this, apply(mail::join{{1}, terms.lease, terms.version}), terms);
     run();
   }
@@ -189,8 +191,7 @@ public:
   bool has_threads = true;     ///< false: no handler begins
   bool returns_at_once = true; ///< false: the handlers hold their threads, so a probe waits
   bool is_probed = false;
-  bool is_clogged = false;      ///< abandoned handlers hold all threads of the pool
-  bool lacks_take_full = false; ///< the node runs release 0.6.0
+  bool is_clogged = false; ///< abandoned handlers hold all threads of the pool
   errc gate_error = errc::rejected;
   bool is_stalled = false;    ///< no query gets a reply
   bool holds_answers = false; ///< only the queries of the sender get no reply
@@ -221,9 +222,6 @@ private:
     if (next_error != errc::none)
       return fail(std::exchange(next_error, errc::none), "from the test");
     if (const auto* asked = std::get_if<query>(&what)) {
-      const auto newest = encode_query<structures::mailboxes>(mail::take_full{}).text().front();
-      if (lacks_take_full && asked->body.text().front() >= newest)
-        return fail(errc::undecodable, "from the test");
       return answer_query(machine, asked->body, {now.index, now.stamp}, used)
           .map([this](const bytes& body) { return reply{body, {now.index.value - lag}}; });
     }

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -109,7 +110,7 @@ public:
   }
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(real_, hosts_, enlisted_, open_, aside_, newest_, marks_, served_);
+    archive(real_, hosts_, introduced_, enlisted_, open_, aside_, newest_, marks_, served_);
   }
 
 private:
@@ -136,8 +137,29 @@ private:
     return all.waiting + all.delayed + all.set_aside == open_.size();
   }
 
+  /// Returns true if the journal of a message has an open request.
+  [[nodiscard]] bool awaits_request(std::uint64_t asker) const {
+    return std::ranges::any_of(real_.query(mail::list_requests{}).items, [&](const auto& one) {
+      return one.asker_id.value == asker && one.is_open;
+    });
+  }
+
+  /// From version 6 on, the end of a message can withdraw its request.
+  void follow_withdrawals() {
+    std::erase_if(open_, [this](const auto& one) {
+      const auto is_it
+          = [&](const auto& other) { return test_message::in(other.body.data).id() == one.first; };
+      return one.first.first == test_message::inner && !awaits_request(one.first.second)
+             && std::ranges::none_of(
+                 real_.query(mail::describe_name{.name = one.second.to}, {}).messages, is_it)
+             && std::ranges::none_of(real_.query(mail::list_aside{}).items, is_it);
+    });
+  }
+
   void check_all() {
     follow_aside();
+    if (!is_complete() && real_.format() >= 6)
+      follow_withdrawals();
     require(is_complete(), "A1: a message is lost or doubled");
     for (const auto& [name, mark] : marks_)
       require(test_state::in(real_.query(mail::read_states{{name}}).states.at(0)).mark == mark,
@@ -155,11 +177,13 @@ private:
   }
 
   /// The repetition of an inner request adds no message, unless the target has refused the first.
+  /// From version 6 on, the journal can keep that refusal too.
   void accept_inner(const mail::letter& what, const test_message& message) {
     const auto known = served_.find(message.number);
     require(known == served_.end() || known->second,
             "A19: a request is accepted after its handler has committed a refusal");
-    if (known == served_.end() && !open_.contains(message.id()))
+    if (known == served_.end() && !open_.contains(message.id())
+        && (real_.format() < 6 || awaits_request(message.number)))
       accept(what);
   }
 
@@ -182,6 +206,7 @@ private:
   // -- hosts --------------------------------------------------------------------------------------
 
   void follow(const mail::join&, structures::fencing_token host) { hosts_.insert(host); }
+  void follow(const mail::introduce& what, bool) { introduced_.insert(what.host); }
   void follow(const mail::enlist& what, bool) { enlisted_.insert(what.host); }
 
   void follow(const mail::report_silence&, std::uint64_t ended) {
@@ -191,7 +216,8 @@ private:
     require(all.set_aside == aside_.size(), "A15: a silence has set a message aside");
     require(all.hosts > 0, "A16: a silence has ended the last host");
     for (const auto host : hosts_)
-      require(enlisted_.contains(host) || real_.query(mail::take_guarded{{{host}}}, {}).has_ended,
+      require((real_.format() >= 6 ? introduced_ : enlisted_).contains(host)
+                  || real_.query(mail::take_guarded{{{host}}}, {}).has_ended,
               "A14: a silence has ended a host beside one that does not know doubts");
   }
 
@@ -209,14 +235,15 @@ private:
     follow(what, static_cast<const mail::finish::reply&>(reply));
   }
 
-  /// Only a handler's own deferral has a reply.
+  /// Only a handler's own deferral has the message as its reply.
   void follow(const auto& what, const mail::finish::reply& reply) {
     for (std::size_t i = 0; i < what.results.size(); ++i) {
       const mail::timed_result one{what.results[i]};
       const auto verdict = reply.verdicts.at(i);
       if (verdict == mail::verdict::done)
         finish(one);
-      else if (verdict == mail::verdict::repeated && one.again.is_deferral && !one.reply.empty())
+      else if (verdict == mail::verdict::repeated && one.again.is_deferral
+               && !one.again.is_cut_short() && !one.reply.empty())
         open_.at(key_of(test_message::in(one.reply))).resumes = now_ + one.again.pause;
     }
   }
@@ -280,13 +307,34 @@ private:
 
   // -- timers -------------------------------------------------------------------------------------
 
+  /// Forgets the messages of one timer, or of all. A later tick drops only those that are set
+  /// aside. From version 6 on, such a message can stay for the operator.
+  void drop_timer(const mail::address& name, const std::string& key, bool by_later_tick) {
+    std::set<test_message::key> was_aside;
+    std::set<test_message::key> staying;
+    for (const auto& one : aside_)
+      was_aside.insert(one.second);
+    for (const auto& one : real_.query(mail::list_aside{}).items)
+      if (aside_.contains(one.id) && real_.format() >= 6)
+        staying.insert(aside_.at(one.id));
+    for (auto i = open_.begin(); i != open_.end();) {
+      auto& [id, one] = *i;
+      const bool is_hit
+          = one.to == name && !one.timer.empty() && (key.empty() || one.timer == key)
+            && (!by_later_tick || (one.period == interval{0} && was_aside.contains(id)));
+      if (is_hit && staying.contains(id) && !by_later_tick)
+        one = {name};
+      i = is_hit && !staying.contains(id) ? open_.erase(i) : std::next(i);
+    }
+  }
+
   void change_timers(const mail::timed_result& what) {
     const auto& name = what.of.name;
     if (what.erases)
-      drop(name, [](const open_message& one) { return !one.timer.empty(); });
+      drop_timer(name, {}, false);
     for (auto one = what.timers.begin(); one != what.timers.end(); ++one) {
       const auto& [key, body, delay] = *one;
-      drop(name, [&key = key](const open_message& other) { return other.timer == key; });
+      drop_timer(name, key, false);
       if (body)
         accept({name, *body, delay}, key,
                test_message::in(body->data).tick != 0 ? (++one)->delay : interval{0});
@@ -308,9 +356,7 @@ private:
   /// Replaces the previous spent tick of a timer. Returns the key of the new one.
   test_message::key spend(const test_message::key& tick, mail::message_number id) {
     const auto live = open_.at(tick);
-    drop(live.to, [&](const open_message& one) {
-      return one.timer == live.timer && one.period == interval{0};
-    });
+    drop_timer(live.to, live.timer, true);
     end(tick);
     check_beats(live.to);
     const test_message::key spent{test_message::spent, id.value};
@@ -321,9 +367,10 @@ private:
   // -- messages that are set aside ----------------------------------------------------------------
 
   void follow_aside() {
-    const auto before = std::exchange(aside_, {});
+    decltype(aside_) next;
     for (const auto& one : real_.query(mail::list_aside{}).items)
-      aside_[one.id] = before.contains(one.id) ? before.at(one.id) : set_aside(one);
+      next[one.id] = aside_.contains(one.id) ? aside_.at(one.id) : set_aside(one);
+    aside_ = std::move(next);
   }
 
   test_message::key set_aside(const mail::list_aside::item& what) {
@@ -338,7 +385,7 @@ private:
     one.keeps_order = false;
     if (!waits_for_space)
       one.earliest = one.resumes = {};
-    if (what.reason.starts_with(mail::two_deaths) && real_.format() >= 5)
+    if (is_second_death(understudy::detail::cause_of(what.reason)) && real_.format() == 5)
       one.timer.clear();
     return key;
   }
@@ -346,7 +393,7 @@ private:
   // -- operators ----------------------------------------------------------------------------------
 
   void follow(const mail::revive& what, bool has_revived) {
-    if (has_revived && aside_.at(what.id).first == test_message::spent)
+    if (has_revived && aside_.at(what.id).first == test_message::spent && real_.format() < 6)
       open_.at(aside_.at(what.id)).timer.clear();
   }
 
@@ -373,6 +420,7 @@ private:
   updatable_mailboxes real_;
   log_time now_;
   std::set<structures::fencing_token> hosts_;
+  std::set<structures::fencing_token> introduced_;
   std::set<structures::fencing_token> enlisted_;
   std::map<test_message::key, open_message> open_; ///< all unfinished messages
   std::map<mail::message_number, test_message::key> aside_;

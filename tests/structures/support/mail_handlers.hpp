@@ -91,6 +91,7 @@ private:
       return {began_};
     }
     [[nodiscard]] bool has_doubted() const override { return own_->has_doubted; }
+    [[nodiscard]] mail::address awaited() const override { return own_->awaited; }
 
     void end_doubt() override {
       if (std::exchange(own_->is_doubted, false))
@@ -165,10 +166,6 @@ private:
     self.in->crash();
   }
 
-  [[nodiscard]] bool has_version_5(const test_actor& self) const {
-    return format() >= 5 && self.in->release() == host_release::present;
-  }
-
   void fail_attempt(test_actor& self) {
     on_fault(self);
     end(self);
@@ -178,7 +175,7 @@ private:
     self->state.asked = 0;
     const auto id = self->work.id.value;
     const bool is_inner = test_message::in(self->work.body).sender == test_message::inner;
-    if (id % 5 == 0 && !is_inner && has_version_5(*self) && fails(0.9))
+    if (id % 5 == 0 && !is_inner && fails(0.9))
       ask(self);
     else
       conclude(*self);
@@ -189,7 +186,9 @@ private:
     const test_message what{test_message::inner, self->work.id.value};
     const auto own = number_of(*self);
     const auto to = name_of(own + 1 + what.number / 5 % (names - 1));
+    self->awaited = to;
     const auto take = [this, what](const expected<bytes>& got, test_actor& asking) {
+      asking.awaited.clear();
       if (!got && got.error().code == errc::outcome_unknown)
         return fail_attempt(asking);
       require(got || got.error().code != errc::sequence_reused, "A19",
@@ -202,7 +201,7 @@ private:
     };
     on_fault(*self); // the wait can exceed `handle_limit`
     count("repeated inner requests", self->work.failures > 0 ? 1 : 0);
-    self->in->sender.add_inner({to, {wire::encode(what)}}, {self->work.of},
+    self->in->sender.add_inner({to, {wire::encode(what)}}, {{self->work.of}},
                                self->in->now() + random().between(20ms, 800ms),
                                [take, weak = std::weak_ptr{self}](const expected<bytes>& got) {
                                  after(weak, {}, std::bind_front(take, got));
@@ -218,7 +217,7 @@ private:
     mail::timed_result done{{what.of, mail::ending::handled, wire::encode(message)}};
     if (fails(message.sender == test_message::inner ? 0.2 : 0.03)) {
       done.how = mail::ending::refused;
-    } else if (format() >= 2 && fails(0.04)) {
+    } else if (fails(0.04)) {
       done.how = mail::ending::crashed;
       done.again = {.pause = random().between(0ms, 400ms), .is_deferral = true};
     } else {
@@ -242,7 +241,7 @@ private:
     done.erases = fails(0.03);
     if (done.erases)
       state = {};
-    if (format() >= 3 && fails(0.2))
+    if (fails(0.2))
       done.command
           = fails(0.2) ? bytes{"refused"} : wire::encode(any_letter(next_message(number_of(self))));
     if (happens(0.3))
@@ -253,11 +252,11 @@ private:
   void change_timers(const test_actor& self, mail::timed_result& done, bool is_tick) {
     if (is_tick && (is_stopped() || random().chance(0.1)))
       done.timers = {{"0"}, {"1"}};
-    while (format() >= 2 && fails(0.25)) {
+    while (fails(0.25)) {
       const auto key = std::to_string(random().below(2));
       const auto delay = random().chance(0.3) ? 0ms : random().between(0ms, 600ms);
       auto what = next_message(number_of(self));
-      what.tick = has_version_5(self) && random().chance(0.5) ? 1 : 0;
+      what.tick = random().chance(0.5) ? 1 : 0;
       if (random().chance(0.3))
         done.timers.push_back({key});
       else
@@ -265,7 +264,7 @@ private:
       if (done.timers.back().body && what.tick != 0)
         done.timers.push_back({key, {}, random().between(20ms, 250ms)});
     }
-    if (has_version_5(self) && sets_deadly_timer(self.start.name) && !is_stopped()) {
+    if (sets_deadly_timer(self.start.name) && !is_stopped()) {
       auto what = next_message(number_of(self));
       what.is_deadly = true;
       done.timers.push_back({"deadly", mail::payload{wire::encode(what)}, 20ms});

@@ -28,25 +28,25 @@ namespace structure_support {
 using namespace understudy;
 namespace mail = structures::mail;
 
-/// The newest version of `mailboxes` whose requests a host sends.
-enum class host_release : std::uint8_t { version_1, version_4, present };
-
-class mail_process final : structures::detail::singleton_driver, mail::call_driver {
+/// `World` has the clock, the events and the log, as a `simulated_run` does.
+template <class World>
+class basic_mail_process final : structures::detail::singleton_driver, mail::call_driver {
 public:
   /// The parts of a run that its processes use.
   struct surroundings {
-    testing::simulated_run* run = nullptr;
+    World* run = nullptr;
     /// Converts a request for `mailboxes` to a request for the run's state machine.
     std::function<request_body(const request_body&)> convert = {};
-    std::function<std::unique_ptr<mail::activation>(mail_process&, const mail::activation_start&)>
+    std::function<std::unique_ptr<mail::activation>(basic_mail_process&,
+                                                    const mail::activation_start&)>
         start = {};
     /// Returns the delay of a command of the host, which may then arrive after its own repetition.
     std::function<interval()> lag = {};
-    host_release release = host_release::present;
+    bool outlives_host = false; ///< false: the process ends once its host has given up
   };
 
-  mail_process(surroundings in, member_id node, std::int64_t clock_permille, mail::host_terms terms,
-               std::uint64_t seed)
+  basic_mail_process(surroundings in, member_id node, std::int64_t clock_permille,
+                     mail::host_terms terms, std::uint64_t seed)
       : at{node}, sender{*this, {seed}}, in_{std::move(in)},
         clock_{{.clock_permille = clock_permille}}, terms_{std::move(terms)},
         runner_{*this, {terms_.lease, terms_.lease / 10, terms_.lease / 2}, seed}, holder_{seed} {
@@ -54,7 +54,6 @@ public:
   }
 
   [[nodiscard]] instant now() const { return clock_.local(in_.run->now()); }
-  [[nodiscard]] host_release release() const { return in_.release; }
   [[nodiscard]] bool is_dead() const { return is_dead_; }
   /// Returns true if its node has long failed all commands, such as after an eviction.
   [[nodiscard]] bool is_cut_off() const { return failing_since_ < now() - std::chrono::seconds{5}; }
@@ -76,7 +75,7 @@ public:
   void pause_for(interval time) { resumes_ = std::max(resumes_, in_.run->now() + time); }
   /// Its queries get no reply for that time, as at a node with a full disk.
   void stall_for(interval time) { stalls_until_ = in_.run->now() + time; }
-  /// Its calls are lost for that time, as in a partition.
+  /// Its calls wait for that time, as in a partition.
   void isolate_for(interval time) { isolated_until_ = in_.run->now() + time; }
   void crash() { is_dead_ = true; }
   void leave() {
@@ -108,26 +107,22 @@ private:
   /// Drops the replies for a host that has ended.
   class lease_driver final : public mail::host_driver {
   public:
-    explicit lease_driver(mail_process& in) : in_{in} {}
+    explicit lease_driver(basic_mail_process& in) : in_{in} {}
 
     void call(request_body what, interval deadline, taker then) override {
       const auto take = [this, then, token = in_.token_](const expected<reply>& got, instant time) {
         if (in_.host && in_.token_ == token)
           then(got, time);
       };
-      if (is_too_new(what))
-        return in_.after({}, [this, take] { take(fail(errc::undecodable), in_.now()); });
       const auto lag = std::holds_alternative<command>(what) ? in_.in_.lag() : interval{0};
-      in_.call_after(
-          lag, what, deadline,
-          [this, what, take, sent = in_.now()](expected<reply> got, instant time) {
-            if (got && checks_contact(what) && !in_.has_slow_leader())
-              in_.slow_replies_
-                  = time - sent > in_.terms_.contact_limit / 2 ? in_.slow_replies_ + 1 : 0;
-            if (got && in_.release() == host_release::version_4 && is<mail::take_full>(what))
-              got->body = without_version_5(got->body);
-            take(got, time);
-          });
+      in_.call_after(lag, what, deadline,
+                     [this, what, take, sent = in_.now()](expected<reply> got, instant time) {
+                       if (got && checks_contact(what) && !in_.has_slow_leader())
+                         in_.slow_replies_ = time - sent > in_.terms_.contact_limit / 2
+                                                 ? in_.slow_replies_ + 1
+                                                 : 0;
+                       take(got, time);
+                     });
     }
     std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
       return in_.in_.start(in_, what);
@@ -145,10 +140,11 @@ private:
     void record(const mail::timed_work& what, const structures::detail::attempt_record&) override {
       in_.judged[what.of.name] = what.of.turn;
     }
-    /// A real host does not join again while its node is unfit.
     void on_unfit(structures::detail::unfitness why) override {
       in_.has_stalled = why == structures::detail::unfitness::node_stalls;
-      in_.leave();
+      in_.fitness_.give_up(why);
+      if (!in_.in_.outlives_host)
+        in_.leave();
     }
 
   private:
@@ -159,27 +155,16 @@ private:
     }
 
     [[nodiscard]] static bool checks_contact(const request_body& what) {
-      static const auto tag = encode_command<structures::mailboxes>(mail::enlist{}).text().front();
+      static const std::string tags{
+          encode_command<structures::mailboxes>(mail::introduce{}).text().front(),
+          encode_command<structures::mailboxes>(mail::enlist{}).text().front()};
       if (const auto* written = std::get_if<command>(&what))
-        return written->body.text().front() == tag;
+        return tags.find(written->body.text().front()) != std::string::npos;
       return is<mail::take_guarded>(what)
              && std::get<query>(what).at_least == detail::only_at_leader;
     }
 
-    [[nodiscard]] bool is_too_new(const request_body& what) const {
-      return (in_.release() < host_release::present && is<mail::take_guarded>(what))
-             || (in_.release() < host_release::version_4
-                 && (is<mail::take_full>(what) || is<mail::take_timed>(what)));
-    }
-
-    /// An older host ignores that version. The present code does so only if it cannot see it.
-    [[nodiscard]] static bytes without_version_5(const bytes& body) {
-      auto found = decode_reply<mail::take_full>(body).value();
-      found.format = std::min(found.format, 4U);
-      return wire::encode(found);
-    }
-
-    mail_process& in_;
+    basic_mail_process& in_;
   };
 
   [[nodiscard]] bool has_node() const { return !is_on_node_ || in_.run->runs(at); }
@@ -219,14 +204,48 @@ private:
           lease_->on_result(got.map(&reply::body).and_then(decode_reply<mail::join>).map(as_lease),
                             time);
       };
-      mail::submit_lease_call(*due, 1, [&](const auto& what) {
-        call(command{.body = encode_command<structures::mailboxes>(what)}, due->deadline, take);
-      });
+      const auto send = [this, due, take] {
+        mail::submit_lease_call(*due, 1, [&](const auto& what) {
+          call(command{.body = encode_command<structures::mailboxes>(what)}, due->deadline, take);
+        });
+      };
+      due->what == structures::lease_call::kind::ask ? await_fitness(due->deadline, send, take)
+                                                     : send();
     }
     const auto state = *lease_;
     if (state.state() == structures::contender::phase::ended)
       lease_.reset();
     runner_.on_lease(state, now());
+  }
+
+  /// Follows `host_fitness`, as `send_host_call` does.
+  void await_fitness(interval deadline, const std::function<void()>& join, const taker& refuse) {
+    const auto terms = fitness_.to_return(false);
+    if (terms.joins == terms.now)
+      return await_switch(deadline, join, refuse);
+    const auto what = encode_query<structures::mailboxes>(mail::get_usage{});
+    call(query{what}, deadline, [=, this](const expected<reply>& got, instant time) {
+      const auto found = got.map(&reply::body).and_then(decode_reply<mail::get_usage>);
+      if (found && terms.checks_node)
+        fitness_.on_caught_up();
+      if (found && found->hosts == 0 && terms.joins == terms.if_alone)
+        await_switch(deadline, join, refuse);
+      else
+        refuse(fail(errc::busy), time);
+    });
+  }
+
+  /// A real host joins only a cluster whose `mailboxes` it serves.
+  void await_switch(interval deadline, const std::function<void()>& join, const taker& refuse) {
+    const auto what
+        = encode_query<structures::mailboxes>(structures::detail::host_protocol::version_probe());
+    call(query{what}, deadline, [join, refuse](const expected<reply>& got, instant time) {
+      const auto found = got.map(&reply::body).and_then(decode_reply<mail::take_guarded>);
+      if (found && structures::detail::host_protocol::is_hosted(*found))
+        join();
+      else
+        refuse(fail(errc::busy), time);
+    });
   }
 
   void end_host() {
@@ -246,8 +265,16 @@ private:
               then(got, now());
           };
     after(deadline, [end] { end(fail(errc::outcome_unknown)); });
-    if (in_.run->now() < isolated_until_)
+    transmit(lag, what, now() + deadline, end);
+  }
+
+  void transmit(interval lag, const request_body& what, instant deadline,
+                const std::function<void(const expected<reply>&)>& end) {
+    if (const auto left = isolated_until_ - in_.run->now(); left > interval{0}) {
+      if (now() + left < deadline) // its node repeats the call
+        after(left, [=, this] { transmit(lag, what, deadline, end); });
       return;
+    }
     heard_ = in_.run->now();
     if (in_.run->now() < stalls_until_ && std::holds_alternative<query>(what))
       return;
@@ -296,6 +323,7 @@ private:
   testing::pace clock_;
   mail::host_terms terms_;
   lease_driver driver_{*this};
+  structures::detail::host_fitness fitness_;
   structures::detail::singleton_runner runner_;
   structures::holder_id holder_;
   std::optional<structures::contender> lease_;
@@ -311,5 +339,7 @@ private:
   bool is_on_node_ = std::ranges::count(in_.run->nodes(), at) > 0;
   bool is_dead_ = false;
 };
+
+using mail_process = basic_mail_process<testing::simulated_run>;
 
 } // namespace structure_support

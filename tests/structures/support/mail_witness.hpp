@@ -35,6 +35,7 @@ struct test_actor {
   mail::activation_start start = {};
   test_state state = {};
   mail::timed_work work = {}; ///< its newest message
+  mail::address awaited = {}; ///< the target of its open request
   bool is_doubted = start.is_doubted;
   bool has_doubted = false;
   bool is_stopping = false;
@@ -131,9 +132,8 @@ protected:
   void on_message(const test_actor& self) {
     const auto& what = self.work;
     doubted_.erase({what.of.turn, what.of.token}); // a lagging node can offer a turn again
-    require(self.in->release() == host_release::version_1
-                || salts_.try_emplace(what.id, what.salt).first->second == what.salt,
-            "A13", "two attempts of a message have different keys");
+    require(salts_.try_emplace(what.id, what.salt).first->second == what.salt, "A13",
+            "two attempts of a message have different keys");
     require(what.failures <= faults_[what.id], "A15",
             "an attempt counts as failed, but its handler is not at fault");
     require(!self.is_doubted || !doubters_.contains({what.of.name, what.of.token}), "A14",
@@ -197,10 +197,6 @@ protected:
       count("trials", begun->reply ? 1 : 0);
     if (const auto* claimed = what.as<mail::claim>())
       count("claims", claimed->command.turns.size());
-    if (const auto* ended = what.as<mail::finish>())
-      follow_results(*ended);
-    if (const auto* ended = what.as<mail::finish_timed>())
-      follow_results(*ended);
     if (const auto* ended = what.as<mail::finish_submitting>())
       follow_results(*ended);
   }
@@ -236,9 +232,9 @@ private:
   /// A pause binds the hosts that know it, and that still have their leases.
   [[nodiscard]] bool is_barred(const test_actor& self) const {
     const auto& in = *self.in;
-    return barred_.contains(self.start.name) && in.release() == host_release::present
-           && drift_permille() && in.is_held() && in.token() > lost_tokens_
-           && !accused_.contains(in.token()) && !silenced_.contains(in.token());
+    return barred_.contains(self.start.name) && drift_permille() && in.is_held()
+           && in.token() > lost_tokens_ && !accused_.contains(in.token())
+           && !silenced_.contains(in.token());
   }
 
   /// A recovery can apply a `join` that no node has reported. Its repetition returns that token.

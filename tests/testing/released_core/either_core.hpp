@@ -30,7 +30,6 @@ class raft_core {
 public:
   using peer_messages = newest_core::peer_messages;
   using notices = newest_core::notices;
-  using later_notices = newest_core::later_notices;
 
   /// The part of `leading` that the simulator reads.
   struct leader {

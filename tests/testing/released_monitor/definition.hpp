@@ -23,8 +23,8 @@ using monitor_list = std::map<member_id, const released::monitor*>;
 
 class listed_monitor : public released::monitor {
 public:
-  using peer_messages = peer_messages_of<released::monitor>;
-  using notices = notices_of<released::monitor>;
+  using peer_messages = joined_list<released::monitor::peer_messages, later_peer_messages>;
+  using notices = joined_list<released::monitor::notices, later_notices>;
 
   listed_monitor(const part_context& context, monitor_list& list)
       : released::monitor{context.monitor, random_source{context.seed}} {
@@ -51,7 +51,7 @@ testing::detail::earlier_release last_release() {
   using port = understudy::detail::typed_part<listed_monitor>;
   const auto list = std::make_shared<monitor_list>();
   const auto make = [list](const part_context& context) { return listed_monitor{context, *list}; };
-  return {.protocol = released::protocol,
+  return {.protocol = released::protocol_newest,
           .monitor = {.name = "released monitor",
                       .place = part_place::monitor,
                       .replaces = true,

@@ -4,6 +4,7 @@
 /// \file
 /// Erases named actors, for `nodectl erase-actors`.
 
+#include "actor_requests.hpp"
 #include "data_client.hpp"
 #include "key_text.hpp"
 #include "last_words.hpp"
@@ -37,27 +38,22 @@ public:
                         + (data_.prefix ? R"(,"is_prefix":true,"allows_all":true,)" : ",");
     std::string from;
     do { // each line reports a finished step, because the next step can fail
-      const auto done = service_.reply_to(service_.mailboxes() + "erase_names",
+      const auto done = service_.reply_to(service_.mail_command("erase_actors", "erase_names"),
                                           fields + bytes_field("from", from));
       out_ << "erased " << done["states"].dump() << " states and " << done["messages"].dump()
            << " messages" << std::endl;
+      print_abandoned(done, out_);
       from = done.bytes_in("rest");
     } while (!from.empty());
   }
 
   /// Erases a prefix, whose actors would otherwise create each other again.
   void erase_in_pause() {
-    const bool was_paused = try_with_pause();
-    if (!was_paused)
-      erase_and_look();
-    if (!left_)
-      return;
-    const auto problem = "actors with the prefix exist again, such as " + escaped(*left_);
-    if (was_paused)
-      service_.refuse(problem + "; stop or pause their senders, and repeat the command",
+    erase_with_pause();
+    if (left_)
+      service_.refuse("actors with the prefix exist again, such as " + escaped(*left_)
+                          + "; stop or pause their senders, and repeat the command",
                       exit_code::unknown);
-    err_ << "nodectl: warning: " << problem
-         << "; with version 5 of mailboxes, erase-actors pauses them first\n";
   }
 
 private:
@@ -69,7 +65,7 @@ private:
     left_ = first_name(service_, data_.address());
   }
 
-  /// A host of an older release never confirms a pause, but gets no further message either.
+  /// A host that does not confirm the pause gets no further message either.
   void await_hosts() {
     try {
       pause_.await_hosts();
@@ -78,8 +74,7 @@ private:
     }
   }
 
-  /// Returns false, and changes nothing, if the service cannot pause.
-  [[nodiscard]] bool try_with_pause() {
+  void erase_with_pause() {
     const auto warning = "nodectl: the erasure is incomplete, and its actors may still be paused; "
                          "repeat it, or run nodectl resume "
                          + pause_.scope()
@@ -87,14 +82,12 @@ private:
     const last_words on_signal{warning};
     bool is_paused = false;
     try {
-      is_paused = pause_.try_to_begin("erase-actors runs, or was interrupted");
-      if (!is_paused)
-        return false;
+      pause_.begin("erase-actors runs, or was interrupted");
+      is_paused = true;
       await_hosts();
       for (int pass = 0; pass == 0 || (left_ && pass < passes_max); ++pass)
         erase_and_look();
       pause_.end();
-      return true;
     } catch (const command_end& end) {
       if (!is_paused && end.status != exit_code::unknown) // the pause was refused
         throw;

@@ -23,6 +23,7 @@
 #include "options.hpp"
 #include "pauses.hpp"
 #include "progress_line.hpp"
+#include "replaced_backup.hpp"
 #include "rescue.hpp"
 #include "restore.hpp"
 #include "standard_streams.hpp"
@@ -30,6 +31,7 @@
 #include "top.hpp"
 
 #include <cstdint>
+#include <filesystem>
 #include <iostream>
 #include <optional>
 #include <span>
@@ -243,8 +245,10 @@ private:
       const auto got = ask_for_file(*at, what);
       if (!written)
         return refuse(written.error());
-      if (got.succeeded() && to.is_complete())
-        return report("saved " + std::to_string(to.size()) + " bytes");
+      if (got.succeeded() && to.is_complete()) {
+        report("saved " + std::to_string(to.size()) + " bytes");
+        return is_doubtful_ ? exit_code::weakened : exit_code::done;
+      }
       asker_.complain(*at, got.succeeded()
                                ? reply{.how = contact::silent, .why = "the backup ends early"}
                                : got);
@@ -259,6 +263,8 @@ private:
     auto got = nodes_.ask(at, what);
     if (!got.warning.empty())
       err_ << "nodectl: warning: " << printable(got.warning) << '\n';
+    const bool is_whole = told_.before == 0 && told_.query.empty(); // an earlier state may be good
+    is_doubtful_ = !got.warning.empty() && told_.command == "backup" && is_whole;
     return got;
   }
 
@@ -281,17 +287,41 @@ private:
       if (told_.before > 0) {
         const auto why = why_not_before(**data, told_.before);
         if (why.empty())
-          return report(go_back(**data, told_, then, out_));
+          return report(make_way(told_.file, **data).and_then([&] {
+            return go_back(**data, told_, then, out_);
+          }));
         asker_.complain(at, {.body = {{"error", "rejected"}, {"detail", why}}});
         status = exit_code::no;
         continue;
       }
-      if (const auto done = draft.keep(); !done)
-        return refuse(done.error());
-      out_ << "saved " << draft.size() << " bytes, up to " << last_entry_of(**data) << '\n';
-      return exit_code::done;
+      return keep(draft, **data);
     }
     return asker_.show_complaints(status);
+  }
+
+  /// A doubtful backup replaces no file. It is still kept, because a later build may restore it.
+  exit_code keep(understudy::remains_draft& draft, const understudy::remains& data) {
+    std::error_code unknown;
+    auto path = told_.file;
+    if (is_doubtful_ && told_.replace && std::filesystem::exists(path, unknown)) {
+      path += ".doubtful";
+      err_ << "nodectl: " << printable(told_.file + " stays, and the new backup is " + path)
+           << '\n';
+    }
+    if (const auto done = make_way(path, data).and_then([&] { return draft.keep_as(path); }); !done)
+      return refuse(done.error());
+    out_ << "saved " << draft.size() << " bytes, up to " << last_entry_of(data) << '\n';
+    return is_doubtful_ ? exit_code::weakened : exit_code::done;
+  }
+
+  understudy::expected<void> make_way(const std::string& path, const understudy::remains& data) {
+    if (!told_.replace || uses_stream())
+      return {};
+    return set_aside_foreign(path, data).map([&](const std::string& aside) {
+      if (!aside.empty())
+        err_ << "nodectl: warning: "
+             << printable(path + " is not a backup of this cluster, so it is now " + aside) << '\n';
+    });
   }
 
   /// Writes the data of one node to `draft`, and verifies it. Adds a complaint and returns nothing
@@ -395,7 +425,8 @@ private:
   std::ostream& out_;
   std::ostream& err_;
   terminal_height height_;
-  std::ostream* terminal_; ///< shows the progress; may be null
+  std::ostream* terminal_;   ///< shows the progress; may be null
+  bool is_doubtful_ = false; ///< the node's build may be unable to restore the last backup
   node_asker asker_{nodes_, err_};
 };
 

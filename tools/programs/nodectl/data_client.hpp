@@ -4,6 +4,8 @@
 /// \file
 /// Sends the described requests of a service to its admin ports.
 
+#include <understudy/core/causes.hpp>
+#include <understudy/core/protocol_version.hpp>
 #include <understudy/json/json_tree.hpp>
 
 #include "admin_client.hpp"
@@ -21,6 +23,9 @@
 #include <vector>
 
 namespace nodectl {
+
+using understudy::detail::cause;
+using understudy::detail::cause_of;
 
 using understudy::web::bytes_field;
 using understudy::web::detail::json_tree;
@@ -53,6 +58,27 @@ public:
       if (one["name"].text == name || one["alias"].text == name)
         return one;
     return {};
+  }
+
+  [[nodiscard]] bool has(const std::string& name) { return !entry(name).items.empty(); }
+
+  /// Returns true if all nodes know the queries for journals. A leader of 0.10.0 cannot read them.
+  [[nodiscard]] bool lists_journals() {
+    if (!lists_journals_)
+      lists_journals_ = has(mailboxes() + "list_requests")
+                        && std::stoul(fetch(plain_request("status"))["protocol_in_use"].text)
+                               >= understudy::detail::structures_follow_since;
+    return *lists_journals_;
+  }
+
+  /// Returns `newer` if the cluster can apply it, and `older` before `finish-update`.
+  [[nodiscard]] std::string mail_command(const std::string& newer, const std::string& older) {
+    if (!has_switched_)
+      has_switched_
+          = lists_journals()
+            && reply_to(mailboxes() + "list_requests", R"("from":"~")")["is_recorded"].text
+                   == "true";
+    return mailboxes() + (*has_switched_ ? newer : older);
   }
 
   /// Returns the beginning of the requests of each member with this structure, such as `mails.`.
@@ -107,38 +133,6 @@ public:
     return ask(std::move(what));
   }
 
-  /// Returns true if the node's release has the requests of version 5 of `mailboxes`.
-  [[nodiscard]] bool knows_repairs() {
-    return entry(mailboxes() + "pause_names").is != json_tree::kind::null;
-  }
-
-  void require_repairs() {
-    if (!knows_repairs())
-      refuse(
-          "the node has release 0.9.0 or an older one, which cannot do that; update the service");
-  }
-
-  /// Sends a command of version 5 of `mailboxes`. Returns the node's reason if an older version is
-  /// in use.
-  [[nodiscard]] tl::expected<json_tree, std::string> try_repair(request what) {
-    const auto got = send(told_.addresses, with_options(std::move(what)), reports_old_mailboxes);
-    if (!got.succeeded())
-      return tl::unexpected{text_in(got.body, "detail")};
-    return parse(got);
-  }
-
-  /// Works like `try_repair`, but fails if the version is older. The node's reason has the row
-  /// that a combined machine needs.
-  json_tree repair(request what) {
-    auto got = try_repair(std::move(what));
-    if (got)
-      return std::move(*got);
-    err_ << "nodectl: " << got.error() << '\n';
-    refuse(told_.command
-           + " needs version 5 of mailboxes; once the build of each node has that version, run "
-             "nodectl finish-update");
-  }
-
   /// Passes each new response to a query of a kind to `use`, until that returns false.
   void follow(request what, const std::function<bool(const json_tree&)>& use) {
     what.query.push_back({"member", told_.data.member});
@@ -158,13 +152,6 @@ public:
   json_tree fetch(const request& what) { return parse(send(what)); }
 
 private:
-  [[nodiscard]] static bool reports_old_mailboxes(const reply& got) {
-    const auto why = text_in(got.body, "detail");
-    return text_in(got.body, "error") == "version_not_in_use"
-               ? why.find(" of the kinds") == why.npos
-               : why.ends_with("needs version 5 of mailboxes");
-  }
-
   [[nodiscard]] request with_options(request what) const {
     what.query.emplace_back("timeout", nlohmann::json(told_.timeout).dump());
     if (told_.keys.is_local)
@@ -193,6 +180,8 @@ private:
   std::ostream& err_;
   node_asker asker_;
   std::optional<json_tree> api_;
+  std::optional<bool> lists_journals_;
+  std::optional<bool> has_switched_;
 };
 
 } // namespace nodectl

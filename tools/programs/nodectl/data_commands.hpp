@@ -8,14 +8,17 @@
 #include <understudy/http/http_parameters.hpp>
 
 #include "actor_eraser.hpp"
+#include "actor_requests.hpp"
 #include "data_client.hpp"
 #include "data_text.hpp"
 #include "finish_update.hpp"
 #include "history.hpp"
 #include "options.hpp"
 #include "pauses.hpp"
+#include "purger.hpp"
 #include "standard_streams.hpp"
 #include "state_change.hpp"
+#include "state_comparison.hpp"
 #include "tables.hpp"
 #include "topic_follower.hpp"
 
@@ -43,6 +46,8 @@ public:
         {"call", &data_commands::call},
         {"history", &data_commands::history},
         {"finish-update", &data_commands::finish_update},
+        {"purge", &data_commands::purge},
+        {"compare", &data_commands::compare},
         {"send", &data_commands::send},
         {"actors", &data_commands::list_actors},
         {"actor", &data_commands::show_actor},
@@ -54,6 +59,7 @@ public:
         {"resume", &data_commands::resume},
         {"set-aside", &data_commands::set_aside},
         {"set-state", &data_commands::set_state},
+        {"cancel-timer", &data_commands::cancel_timer},
         {"raise-kinds", &data_commands::raise_kinds},
         {"topics", &data_commands::list_topics},
         {"follow", &data_commands::follow_topic},
@@ -101,7 +107,7 @@ private:
                       exit_code::bad_options);
     if (own_name == "queue.purge")
       confirm("up to " + std::to_string(count_jobs(member, given)) + " jobs");
-    if (own_name == "mailboxes.erase_names")
+    if (own_name == "mailboxes.erase_names" || own_name == "mailboxes.erase_actors")
       service_.refuse("use erase-actors, which counts the actors first");
     if (own_name == "topics.erase")
       service_.refuse("use erase-topics, which counts the topics first");
@@ -205,9 +211,18 @@ private:
   }
 
   void finish_update() {
-    const auto ask = [this](const std::string& what) { return !reads_terminal_ || agrees(what); };
+    const auto ask = [this](const std::string& what) {
+      return (reads_terminal_ || data_.is_confirmed) && agrees(what);
+    };
     update_finisher{told_, service_, out_, ask}.run();
   }
+
+  void purge() {
+    confirm("the history of the log and all stored replies");
+    purger{told_, service_, out_}.run();
+  }
+
+  void compare() { compare_states(told_, service_, out_); }
 
   void history() { history_printer{told_, nodes_, out_, err_}.run(); }
 
@@ -219,8 +234,17 @@ private:
     if (data_.only_largest)
       return list_largest();
     std::vector<std::vector<std::string>> rows{{"ACTOR", "STATE", "WAITING", "OLDEST", "RETRIES"}};
-    const auto add_row = [&](const json_tree& one) { add(one, name_row(one), rows); };
-    data_.only_stuck ? each_oldest(add_row) : each_name(add_row);
+    if (data_.only_stuck) {
+      rows[0].emplace_back("WAITS FOR");
+      const actor_requests asked{service_, address()};
+      each_oldest([&](json_tree one) {
+        auto row = name_row(one);
+        row.push_back(awaited_cell(one.items.emplace_back(asked.awaited_by(one))));
+        add(one, std::move(row), rows);
+      });
+    } else {
+      each_name([&](const json_tree& one) { add(one, name_row(one), rows); });
+    }
     if (rows.size() == 1 && !told_.keys.as_json)
       warn_of_kind();
     out_ << (told_.keys.as_json ? "" : table(rows));
@@ -233,7 +257,6 @@ private:
 
   /// Prints no table, which would need all rows in memory.
   void list_states() {
-    service_.require_repairs();
     warn_of_kind();
     for (std::string after; out_;) {
       const auto page = service_.ask_mailboxes(
@@ -247,7 +270,6 @@ private:
   }
 
   void list_largest() {
-    service_.require_repairs();
     std::vector<std::vector<std::string>> rows{
         {"ACTOR", "STATE BYTES", "WAITING BYTES", "ASIDE BYTES"}};
     const auto page = service_.reply_to(service_.mailboxes() + "list_largest",
@@ -279,14 +301,51 @@ private:
     if (page["has_more"].text == "true")
       err_ << "nodectl: only the oldest " << page["items"].items.size()
            << " mailboxes of all kinds were searched\n";
+    for (const auto status = service_.fetch(plain_request("status"));
+         const auto& remark : status["remarks"].items)
+      if (cause_of(remark.text) == cause::trials_wait)
+        err_ << "nodectl: " << printable(remark.text) << '\n';
   }
 
   void show_actor() {
-    const auto actor = service_.ask_mailboxes(request{"GET", actors_path}.about(address()));
+    auto actor = service_.ask_mailboxes(request{"GET", actors_path}.about(address()));
+    actor.items.push_back(actor_requests{service_, address()}.awaited_by(actor));
+    actor.items.push_back(delayed_messages());
     print(actor, actor_text(actor));
     if (actor["has_state"].text != "true" && actor["waiting"].text == "0"
         && actor["delayed"].text == "0" && actor["set_aside"].text == "0")
       service_.refuse(escaped(address()) + " has no state and no message", exit_code::unmet);
+  }
+
+  [[nodiscard]] json_tree delayed_messages() {
+    json_tree all{json_tree::kind::array, {}, "delayed_messages"};
+    const auto query = service_.mailboxes() + "list_delayed";
+    for (std::string after = "0"; service_.lists_journals(); after = all.items.back()["id"].text) {
+      const auto page = service_.reply_to(query, bytes_field("name", address()) + ','
+                                                     + bytes_field("after", after));
+      if (page["items"].items.empty())
+        break;
+      all.items.insert(all.items.end(), page["items"].items.begin(), page["items"].items.end());
+    }
+    return all;
+  }
+
+  void cancel_timer() {
+    const auto fields = bytes_field("name", address()) + ',' + bytes_field("key", *data_.timer)
+                        + (data_.prefix ? R"(,"is_prefix":true,)" : ",");
+    bool has_canceled = false;
+    std::string from;
+    do { // each line reports a finished step, because the next step can fail
+      const auto done = service_.reply_to(service_.mailboxes() + "cancel_timers",
+                                          fields + bytes_field("from", from));
+      if (done["timers"].text != "0") {
+        has_canceled = true;
+        out_ << "canceled " << done["timers"].dump() << " timers" << std::endl;
+      }
+      from = done.bytes_in("rest");
+    } while (!from.empty());
+    if (!has_canceled)
+      service_.refuse("no such actor has the timer " + escaped(*data_.timer), exit_code::unmet);
   }
 
   void erase_actors() {
@@ -306,7 +365,6 @@ private:
 
   /// A misspelt kind must not look like a pause that works.
   void pause() {
-    service_.require_repairs();
     if (!describes(data_.kind + '/') && !first_name(service_, data_.kind + '/'))
       service_.refuse("the service has no kind '" + data_.kind + "'", exit_code::unmet);
     if (const auto first = first_name(service_, address());
@@ -319,7 +377,6 @@ private:
   }
 
   void resume() {
-    service_.require_repairs();
     actor_pause pause{told_, service_};
     const bool has_ended = pause.end();
     if (has_ended)
@@ -332,7 +389,6 @@ private:
   }
 
   void set_state() {
-    service_.require_repairs();
     const auto old
         = replace_state(service_, data_, data_.state == "-" ? read_input() : *data_.state);
     print(old, old["digest"].text == "0"
@@ -351,7 +407,11 @@ private:
   // -- messages that are set aside ----------------------------------------------------------------
 
   void list_aside() {
-    each_aside([&](const json_tree& one) { print(one, aside_text(one)); });
+    const actor_requests asked{service_, address()};
+    each_aside([&](json_tree one) {
+      one.items.push_back(asked.of(one));
+      print(one, aside_text(one));
+    });
   }
 
   void each_aside(const item_taker& use) {
@@ -374,12 +434,11 @@ private:
   }
 
   void set_aside() {
-    service_.require_repairs();
     std::string missing;
     for (const auto& id : data_.words) {
       const auto fields = bytes_field("id", id) + ',' + bytes_field("reason", data_.reason);
-      const auto done = service_.repair(
-          service_.call_of(service_.mailboxes() + "set_aside", '{' + fields + '}'));
+      const auto done
+          = service_.ask(service_.call_of(service_.mailboxes() + "set_aside", '{' + fields + '}'));
       if (done["reply"].text != "true")
         missing += ' ' + id;
       else // a further step can fail
@@ -400,13 +459,20 @@ private:
     if (data_.all && verb == "erase" && !ids.empty())
       confirm(std::to_string(ids.size()) + " messages");
     std::string missing;
-    for (const auto& id : ids)
-      if (service_.reply_to(service_.mailboxes() + verb, bytes_field("id", id)).text == "true")
+    const auto command = verb == "erase" ? service_.mail_command("erase_aside", verb)
+                                         : service_.mailboxes() + verb;
+    for (const auto& id : ids) {
+      const auto done = service_.reply_to(command, bytes_field("id", id));
+      if (done.text == "true" || done["is_erased"].text == "true")
         out_ << verb << "d " << printable(id) << std::endl;
       else
         missing += ' ' + id;
+      print_abandoned(done, out_);
+    }
     if (!missing.empty() && !data_.all)
-      service_.refuse("these messages are not set aside:" + missing, exit_code::unmet);
+      service_.refuse(std::string{"these messages are not set aside"}
+                          + (verb == "erase" ? ":" : ", or their timers were canceled:") + missing,
+                      exit_code::unmet);
   }
 
   // -- queues -------------------------------------------------------------------------------------

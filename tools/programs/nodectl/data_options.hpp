@@ -36,6 +36,7 @@ struct data_options {
   std::optional<std::uint64_t> count = {};
   std::string reason = {};
   std::optional<std::string> state = {};    ///< as JSON, or `-`
+  std::optional<std::string> timer = {};    ///< its key
   std::optional<std::uint64_t> digest = {}; ///< that the stored state must have
   bool follows = false;
   bool with_states = false;
@@ -52,11 +53,11 @@ struct data_options {
 };
 
 [[nodiscard]] inline bool is_data_command(std::string_view name) {
-  constexpr std::array<std::string_view, 20> all{
-      "api",          "call",    "send",          "actors",       "actor",
-      "aside",        "revive",  "erase-aside",   "erase-actors", "raise-kinds",
-      "queues",       "history", "finish-update", "topics",       "follow",
-      "erase-topics", "pause",   "resume",        "set-aside",    "set-state"};
+  constexpr std::array<std::string_view, 23> all{
+      "api",           "call",        "send",         "actors",       "actor",  "aside",
+      "revive",        "erase-aside", "erase-actors", "raise-kinds",  "queues", "history",
+      "finish-update", "topics",      "follow",       "erase-topics", "pause",  "resume",
+      "set-aside",     "set-state",   "cancel-timer", "purge",        "compare"};
   return std::ranges::count(all, name) > 0;
 }
 
@@ -83,9 +84,14 @@ inline void add_finish_update(CLI::App& app, data_options& o) {
   auto* finish = app.add_subcommand("finish-update",
                                     "take the remaining steps of an update; this cannot be undone");
   finish->add_flag("--stop-at-report", o.stops_at_report,
-                   "take no step while a node reports a changed rule");
+                   "take no step while a node reports a difference");
   finish->add_flag("--yes", o.is_confirmed, "take the steps after such a report without a question")
       ->excludes("--stop-at-report");
+}
+
+inline void add_purge(CLI::App& app, data_options& o) {
+  app.add_subcommand("purge", "remove deleted data from the files of all nodes")
+      ->add_flag("--yes", o.is_confirmed, "purge without a question");
 }
 
 inline void add_topic_commands(CLI::App& app, data_options& o, key_options& common) {
@@ -132,6 +138,8 @@ inline void add_data_commands(CLI::App& app, data_options& o, key_options& commo
   auto* raise
       = app.add_subcommand("raise-kinds", "allow a version of the kinds that all hosts know");
   add_finish_update(app, o);
+  add_purge(app, o);
+  app.add_subcommand("compare", "compare the states of all members at one entry");
   api->add_option("PREFIX", o.request, "the beginning of the names; default: all requests");
   call->add_option("REQUEST", o.request, "a name from the command api")->required();
   for (auto* command : {send, actors, actor, erase})
@@ -181,13 +189,17 @@ inline void add_repair_commands(CLI::App& app, data_options& o, key_options& com
   auto* aside = app.add_subcommand("set-aside", "take messages out of their mailboxes");
   auto* set
       = app.add_subcommand("set-state", "replace the state of an actor, and print the old one");
-  for (auto* command : {pause, resume, set}) {
+  auto* cancel
+      = app.add_subcommand("cancel-timer", "delete a timer of an actor, or of a whole prefix");
+  for (auto* command : {pause, resume, set, cancel}) {
     command->add_option("KIND", o.kind, "the kind of the actors")->required();
     add_text(command, "NAME", o.name, "the name of the actor");
     command->add_flag("--escaped", common.is_escaped,
                       R"(read \xNN in a name or a prefix as a byte)");
   }
-  for (auto* command : {pause, resume})
+  add_text(cancel, "KEY", o.timer, "the key of the timer");
+  cancel->add_option("--member", o.member, "the tag, if several members have mailboxes");
+  for (auto* command : {pause, resume, cancel})
     add_text(command, "--prefix", o.prefix, "all names that begin with this text");
   aside->add_option("ID", o.words, "ids from the command actor")->required();
   for (auto* command : {pause, aside})
@@ -205,7 +217,7 @@ inline void add_repair_commands(CLI::App& app, data_options& o, key_options& com
       ->excludes("--stuck", "--state");
 }
 
-/// Adds a complaint for each invalid argument of `pause`, `resume` and `set-state`.
+/// Adds a complaint for each invalid argument of the commands of `add_repair_commands`.
 inline void check_repair(std::string_view command, const data_options& o,
                          std::vector<std::string>& found) {
   // An unset variable in a script must not pause all kinds.
@@ -215,6 +227,8 @@ inline void check_repair(std::string_view command, const data_options& o,
     found.push_back(std::string{command} + " takes either NAME or --prefix");
   if (command == "set-state" && (!o.name || o.state.value_or("").empty()))
     found.emplace_back("set-state needs KIND, NAME and JSON");
+  if (command == "cancel-timer" && ((!o.name && !o.prefix) || o.timer.value_or("").empty()))
+    found.emplace_back("cancel-timer needs KIND, either NAME or --prefix, and KEY");
 }
 
 /// Replaces the escapes in the arguments, and adds a complaint for each invalid argument.
@@ -223,18 +237,21 @@ inline void read_data_arguments(std::string_view command, data_options& o, bool 
   // nodectl prints KIND/NAME and KIND/MESSAGE, so it also takes both.
   if (command == "set-state" && !o.state && o.kind.find('/') != std::string::npos)
     o.state = std::exchange(o.name, {});
+  if (command == "cancel-timer" && !o.timer && (o.prefix || o.kind.find('/') != std::string::npos))
+    o.timer = std::exchange(o.name, {});
   if (const auto slash = o.kind.find('/'); slash != std::string::npos && !o.name && !o.prefix) {
     (command == "actors" ? o.prefix : o.name) = o.kind.substr(slash + 1);
     o.kind.erase(slash);
   }
   if (command == "send" && o.request.starts_with(o.kind + '/'))
     o.request.erase(0, o.kind.size() + 1);
-  for (auto* text : {&o.name, &o.prefix})
+  for (auto* text : {&o.name, &o.prefix, &o.timer})
     if (is_escaped && *text)
       unescape(**text, found);
   if ((o.kind + (command == "send" ? o.request : "")).find('/') != std::string::npos)
     found.emplace_back("KIND and MESSAGE must have no slash");
-  if (command == "pause" || command == "resume" || command == "set-state")
+  if (command == "pause" || command == "resume" || command == "set-state"
+      || command == "cancel-timer")
     check_repair(command, o, found);
   // HTTP drops the spaces around a header, and an unset variable must not remove the key.
   if (o.key && (o.key->empty() || std::ranges::any_of(*o.key, [](unsigned char c) {

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,16 @@ namespace nodectl {
   return printable(type.empty() ? "(not described)" : type) + ' ' + value_text(message, "fields");
 }
 
+/// Takes a request that a handler has made.
+[[nodiscard]] inline std::string request_line(const json_tree& one) {
+  const auto* state = one["is_open"].text != "true"     ? "has taken effect"
+                      : one["is_paused"].text == "true" ? "waits, because that name is paused"
+                                                        : "is open";
+  return "request " + printable(one["id"].text) + ' ' + escaped(one.bytes_in("to")) + ' '
+         + message_text(one) + ' ' + state
+         + (one["may_stay"].text == "true" ? ", and may stay" : "");
+}
+
 /// Returns the arguments of `resume` for a pause, or for the fields of its command.
 [[nodiscard]] inline std::string scope_text(const std::string& address, bool is_prefix) {
   const auto slash = address.find('/');
@@ -82,7 +93,6 @@ namespace nodectl {
          + (reason.empty() ? "" : ": " + reason);
 }
 
-/// `details` is null for a node of release 0.9.0.
 [[nodiscard]] inline std::string timer_text(const json_tree& timer, const json_tree& details) {
   const bool repeats = !details["period"].text.empty() && details["period"].text != "0";
   return escaped(timer.bytes_in("key"))
@@ -104,14 +114,23 @@ namespace nodectl {
             + " retries";
   for (const auto& one : actor["messages"].items)
     text += "\nmessage  " + printable(one["id"].text) + ' ' + message_text(one);
+  if (const auto& awaited = actor["waits_for"]; !awaited.items.empty())
+    text += "\nasks     " + request_line(awaited);
   if (actor["set_aside"].text != "0")
     text += "\naside    " + actor["set_aside"].dump() + ": see nodectl aside";
-  if (actor["delayed"].text != "0")
+  if (actor["delayed"].text != "0" && actor["delayed_messages"].items.empty())
     text += "\ndelayed  " + actor["delayed"].dump() + ", including timers";
+  std::map<std::string, std::string> timers; // the messages by their ids
+  for (const auto& one : actor["delayed_messages"].items)
+    if (const auto line = printable(one["id"].text) + ' ' + message_text(one);
+        one.bytes_in("timer").empty())
+      text += "\ndelayed  " + line + " in " + seconds_in(one, "left");
+    else
+      timers[one["id"].text] = ": " + line;
   auto details = actor["timer_details"].items;
   details.resize(actor["timers"].items.size());
   for (auto next = details.begin(); const auto& one : actor["timers"].items)
-    text += "\ntimer    " + timer_text(one, *next++);
+    text += "\ntimer    " + timer_text(one, *next++) + timers[one["id"].text];
   if (actor["pause"].is == json_tree::kind::object)
     text += "\npaused   " + pause_text(actor["pause"]);
   if (actor["is_on_trial"].text == "true")
@@ -122,14 +141,23 @@ namespace nodectl {
 }
 
 [[nodiscard]] inline std::string aside_text(const json_tree& one) {
-  return printable(one["id"].text) + ' ' + escaped(one.bytes_in("to")) + ' ' + message_text(one)
-         + "\n  " + escaped(one.bytes_in("reason")) + '\n';
+  auto text = printable(one["id"].text) + ' ' + escaped(one.bytes_in("to")) + ' '
+              + message_text(one) + "\n  " + escaped(one.bytes_in("reason")) + '\n';
+  for (const auto& asked : one["requests"].items)
+    text += "  " + request_line(asked) + '\n';
+  return text;
 }
 
 [[nodiscard]] inline std::vector<std::string> name_row(const json_tree& one) {
   const bool waits = one["waiting"].text != "0";
   return {escaped(one.bytes_in("name")), one["has_state"].text == "true" ? "yes" : "no",
           one["waiting"].dump(), waits ? seconds_in(one, "age") : "-", one["retries"].dump()};
+}
+
+[[nodiscard]] inline std::string awaited_cell(const json_tree& request) {
+  return request.items.empty() ? "-"
+                               : escaped(request.bytes_in("to"))
+                                     + (request["is_paused"].text == "true" ? " (paused)" : "");
 }
 
 [[nodiscard]] inline std::string state_line(const json_tree& one) {

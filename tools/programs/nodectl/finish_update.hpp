@@ -4,11 +4,11 @@
 /// \file
 /// Takes the remaining steps of an update, for `nodectl finish-update`.
 
-#include <understudy/core/divergence.hpp>
 #include <understudy/status/status.hpp>
 
 #include "data_client.hpp"
 #include "json_text.hpp"
+#include "state_comparison.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -35,7 +35,7 @@ public:
     require_sound_members(status);
     const auto changed = print_remarks(status);
     if (!changed.empty() && told_.data.stops_at_report)
-      service_.refuse("nothing has changed, because " + changed + " reports a changed rule");
+      service_.refuse("nothing has changed, because " + changed + " reports a difference");
     const auto steps = open_steps();
     for (const auto& step : steps)
       if (step.starts_with(understudy::detail::update_step))
@@ -45,12 +45,18 @@ public:
     for (const auto& step : steps)
       out_ << "  " << printable(step) << std::endl;
     if (!changed.empty() && !steps.empty() && agrees_
-        && !agrees_(changed + " reports a changed rule, and these steps end the way back"))
-      service_.refuse("nothing has changed; answer y, or pass --yes");
+        && !agrees_(changed + " reports a difference, and these steps end the way back"))
+      service_.refuse("nothing has changed, because " + changed
+                      + " reports a difference; to switch anyway, pass --yes");
+    // The restarts of the update have erased earlier results. The leader refuses a step if it must.
+    if (!steps.empty() && number_in(status["protocol_in_use"]) >= understudy::detail::proofs_since)
+      static_cast<void>(state_comparison{told_, service_});
     for (const auto& step : steps) {
       take(step);
       out_ << "done: " << printable(step) << std::endl;
     }
+    if (!steps.empty())
+      await_hosts();
     for (const auto& step : steps.empty() ? steps : open_steps())
       if (step.starts_with("raise-kinds")) // with `service_version`, it is a part of `use-version`
         take(step);
@@ -64,24 +70,42 @@ private:
     for (const auto& one : status["members"].items) {
       const auto problem = one["report"]["problem"].text;
       const auto report = one["name"].text + " reports: " + problem;
-      if (problem.starts_with(understudy::detail::slow_disk_start)
-          || problem.starts_with(understudy::detail::hanging_disk_start))
+      if (cause_of(problem) == cause::slow_disk)
         out_ << printable(report) << std::endl;
       else if (!problem.empty())
         service_.refuse("nothing has changed, because " + report);
     }
   }
 
-  /// Returns the name of a member that reports a changed rule, or an empty text.
+  /// Returns the name of a member that reports a difference, or an empty text.
   [[nodiscard]] std::string print_remarks(const json_tree& status) {
     std::string changed;
     for (const auto& one : status["members"].items)
       for (const auto& remark : one["report"]["remarks"].items) {
         out_ << printable(one["name"].text + " reports: " + remark.text) << std::endl;
-        if (remark.text.starts_with(understudy::detail::changed_replay_start))
+        if (cause_of(remark.text) == cause::members_differ)
           changed = one["name"].text.empty() ? one["id"].text : one["name"].text;
       }
     return changed;
+  }
+
+  /// A host that has waited for the switch joins within a second, and may then add a step.
+  void await_hosts() {
+    const auto waits = [](const json_tree& member) {
+      return std::ranges::any_of(member["report"]["remarks"].items, [](const json_tree& one) {
+        return cause_of(one.text) == cause::host_waits;
+      });
+    };
+    wait_while([&] {
+      const auto status = service_.fetch(plain_request("status"));
+      return std::ranges::any_of(status["members"].items, waits);
+    });
+  }
+
+  template <class Condition> void wait_while(Condition holds) {
+    const auto end = std::chrono::steady_clock::now() + as_duration(told_.timeout);
+    while (holds() && std::chrono::steady_clock::now() < end)
+      std::this_thread::sleep_for(std::chrono::milliseconds{20});
   }
 
   /// A node lists the steps in their safe order, as commands of nodectl.
@@ -105,9 +129,7 @@ private:
     if (!member.empty())
       what.query.emplace_back("member", member);
     service_.ask(what);
-    const auto end = std::chrono::steady_clock::now() + as_duration(told_.timeout);
-    while (std::ranges::count(open_steps(), step) > 0 && std::chrono::steady_clock::now() < end)
-      std::this_thread::sleep_for(std::chrono::milliseconds{20});
+    wait_while([&] { return std::ranges::count(open_steps(), step) > 0; });
   }
 
   const options& told_;

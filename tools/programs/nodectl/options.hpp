@@ -123,11 +123,12 @@ EXIT STATUS
   1   Rejected, and nothing changed. For safe-to-stop: no. For verify: the file is unusable.
   2   The options are invalid. No request was sent.
   3   No node replied, or the outcome is unknown. Admin requests can be repeated safely,
-      except for call and send. For pause and erase-actors: the work is incomplete.
+      except for call and send. For pause, purge and erase-actors: the work is incomplete.
   4   The key, actor, message or pause does not exist, or --if-revision or --if-digest
       does not hold.
   5   For health: the cluster has a leader, but a member is silent or not ready, or
-      over 80 % of the sessions are open.
+      over 80 % of the sessions are open. For backup: it is saved, but may not restore.
+      For compare: the states differ.
   6   For health: the cluster has no leader.
 
 docs/README.md is the complete manual.
@@ -316,7 +317,8 @@ inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::strin
     if (row.command.view == reply_view::backup) {
       add_file(command, "the new file", o);
       command.add_flag("--replace", o.replace,
-                       "replace an existing FILE when the new backup is complete");
+                       "replace an existing FILE when the new backup is complete;\n"
+                       "the backup of another cluster is renamed");
       command.add_option("--before", o.before, "go back to before this entry of the history")
           ->type_name("ENTRY")
           ->check(complaint_about_number)

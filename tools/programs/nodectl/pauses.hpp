@@ -28,12 +28,7 @@ public:
   actor_pause(const options& told, data_client& service, bool is_for_erasure = false)
       : told_{told}, service_{service}, is_for_erasure_{is_for_erasure} {}
 
-  void begin(const std::string& reason) { service_.repair(pause_request(reason)); }
-
-  /// Returns false if the node or its `mailboxes` is too old.
-  [[nodiscard]] bool try_to_begin(const std::string& reason) {
-    return service_.knows_repairs() && service_.try_repair(pause_request(reason));
-  }
+  void begin(const std::string& reason) { service_.ask(pause_request(reason)); }
 
   /// Returns once no host begins a handler of these names.
   void await_hosts() {
@@ -56,7 +51,7 @@ public:
   /// Returns false if there is no such pause.
   bool end() {
     const auto what = service_.call_of(service_.mailboxes() + "resume_names", '{' + fields() + '}');
-    return service_.repair(what)["reply"].text == "true";
+    return service_.ask(what)["reply"].text == "true";
   }
 
   /// Returns all pauses, and the hosts that have not seen them.
@@ -103,8 +98,7 @@ private:
 [[nodiscard]] inline std::vector<json_tree> pauses_in(const nlohmann::json& status, options told,
                                                       admin_client& nodes, std::ostream& err) {
   if (std::ranges::none_of(items_in(status, "remarks"), [](const nlohmann::json& one) {
-        return one.is_string()
-               && one.get<std::string>().starts_with(understudy::detail::paused_actors_start);
+        return one.is_string() && cause_of(one.get<std::string>()) == cause::actors_paused;
       }))
     return {};
   told.keys.is_local = true;

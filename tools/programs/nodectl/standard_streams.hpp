@@ -75,10 +75,8 @@ private:
   if (file != standard_stream)
     return save_remains(what, file, then);
   backup_stream to{out};
-  return understudy::remains_encoder::of(what, portable_version(what))
-      .and_then([&](understudy::remains_encoder parts) {
-        return parts.write_all([&](const understudy::bytes& one) { return to.append(one.text()); });
-      });
+  return understudy::remains_encoder{what}.write_all(
+      [&](const understudy::bytes& one) { return to.append(one.text()); });
 }
 
 } // namespace nodectl

@@ -8,7 +8,7 @@
 #include "data_options.hpp"
 #include "data_text.hpp"
 
-#include <algorithm>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,14 +20,20 @@ namespace nodectl {
 inline bool keep_omitted(json_tree& given, const json_tree& stored) {
   if (given.is != json_tree::kind::object || stored.is != json_tree::kind::object)
     return false;
-  const auto plain_name = [](const json_tree& field) {
-    constexpr std::string_view suffix = "_base64";
-    const auto& name = field.name;
-    return name.substr(0, name.size() - (name.ends_with(suffix) ? suffix.size() : 0));
-  };
+  // A text that is not UTF-8 has a suffix, but so can the name of another field.
+  constexpr std::string_view suffix = "_base64";
+  std::set<std::string> replaced;
+  for (const auto& one : given.items) {
+    const auto& name = one.name;
+    const auto coded = name + std::string{suffix};
+    replaced.insert(!stored[name].name.empty()    ? name
+                    : !stored[coded].name.empty() ? coded
+                    : name.ends_with(suffix)      ? name.substr(0, name.size() - suffix.size())
+                                                  : name);
+  }
   const auto before = given.items.size();
   for (const auto& one : stored.items)
-    if (std::ranges::count(given.items, plain_name(one), plain_name) == 0)
+    if (!replaced.contains(one.name))
       given.items.push_back(one);
   return given.items.size() > before;
 }
@@ -53,8 +59,7 @@ inline bool keep_omitted(json_tree& given, const json_tree& stored) {
                      exit_code::unmet);
     if (told.digest || has_kept || seen == "0")
       what.query.emplace_back("if_digest", seen);
-    if (auto old = service.repair(std::move(what).about(told.address()));
-        old["is_set"].text == "true")
+    if (auto old = service.ask(std::move(what).about(told.address())); old["is_set"].text == "true")
       return old;
   }
   service.refuse("nothing has changed, because handlers keep changing the state; pause the actor, "

@@ -84,7 +84,7 @@ namespace detail {
 }
 
 inline void add_remark(std::string& to, const std::string& what) {
-  if (!what.empty())
+  if (to.find(what) == std::string::npos)
     to += (to.empty() ? "" : "; ") + what;
 }
 
@@ -138,17 +138,16 @@ struct member_view {
   if (const auto progress = text_in(part_in(own, "catch_up"), "detail"); !progress.empty())
     add_remark(text, "catching up: " + progress);
   add_remark(text, text_in(own.is_null() ? report : own, "why_not_voter"));
-  if (is_true(member, "pinned") && text.find("pinned") == std::string::npos)
+  if (is_true(member, "pinned"))
     add_remark(text, "pinned");
   if (is_true(own, "draining") || (!leaving.empty() && leaving != "none"))
     add_remark(text, "is stopping");
-  else if (is_true(member, "stopping") && text.find("stop") == std::string::npos)
+  else if (is_true(member, "stopping"))
     add_remark(text, "has announced a stop");
   const auto trouble = part_in(own, "trouble");
   if (trouble.is_object())
     add_remark(text, text_in(trouble, "error") + ": " + text_in(trouble, "detail"));
-  if (const auto problem = text_in(report, "problem"); text.find(problem) == std::string::npos)
-    add_remark(text, problem);
+  add_remark(text, text_in(report, "problem"));
   return text;
 }
 
@@ -171,19 +170,6 @@ struct member_view {
   return text.starts_with(tcp) ? text.substr(tcp.size(), text.find('/') - tcp.size()) : text;
 }
 
-/// Returns a line with the last step of an update, if all members know a protocol version that the
-/// cluster does not use yet.
-[[nodiscard]] inline std::string protocol_hint(const nlohmann::json& status) {
-  std::uint64_t known = understudy::protocol_newest;
-  for (const auto& m : items_in(status, "members"))
-    known = std::min(known, number_in(m, "protocol_version"));
-  const auto usable = understudy::protocol_to_use(static_cast<std::uint32_t>(known));
-  const auto used = number_in(status, "protocol_in_use");
-  if (used == 0 || used >= usable || items_in(status, "members").empty())
-    return {};
-  return "all members are updated: finish with use-protocol " + std::to_string(usable) + '\n';
-}
-
 [[nodiscard]] inline std::vector<std::string> texts_in(const nlohmann::json& from,
                                                        const char* key) {
   std::vector<std::string> all;
@@ -192,12 +178,12 @@ struct member_view {
   return all;
 }
 
-/// Returns a line with the steps that remain of an update. Older nodes do not list them.
+/// Returns a line with the steps that remain of an update.
 [[nodiscard]] inline std::string update_line(const nlohmann::json& status) {
   std::string steps;
   for (const auto& step : texts_in(status, "update_steps"))
     steps += (steps.empty() ? "" : ", ") + step;
-  return steps.empty() ? protocol_hint(status) : "to finish the update: " + steps + '\n';
+  return steps.empty() ? steps : "to finish the update: " + steps + '\n';
 }
 
 /// Returns a line for each remark of the nodes that have replied or reported, with their names.
@@ -314,11 +300,6 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
   if (!version.empty())
     text += ", version " + version + " is used";
   text += '\n';
-  for (const auto& s : all)
-    for (const auto& d : items_in(s, "divergences"))
-      if (text_in(d, "id") != text_in(s, "id"))
-        text += called(s) + " differs from " + called(d) + " in entries " + text_in(d, "first")
-                + " to " + text_in(d, "last") + '\n';
   text += detail::slots_line(best, all) + detail::memory_line(best) + detail::survival_line(best);
   if (const auto zone = text_in(best, "leader_zone"); !zone.empty())
     text += "the leader should be in " + zone + '\n';

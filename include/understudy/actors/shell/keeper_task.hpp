@@ -3,7 +3,6 @@
 
 #include <understudy/actors/shell/node_context.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/recovery/sum_file.hpp>
 #include <understudy/replica/replica.hpp>
 
 #include <memory>
@@ -16,7 +15,6 @@ struct keeper_task {
   replica state;
   /// See core/tools/polling_rule.hpp. Only for an actor with its own thread.
   interval poll_limit{0};
-  std::shared_ptr<detail::sum_file> sums = nullptr; ///< set for a node with a directory
 };
 
 } // namespace understudy

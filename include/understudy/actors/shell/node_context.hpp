@@ -22,6 +22,7 @@ namespace understudy {
 class incarnations;
 namespace detail {
 class state_checks;
+class sum_file;
 } // namespace detail
 
 /// The state that the actors of one incarnation share with the node's handles. Thread-safe.
@@ -40,11 +41,11 @@ struct node_context {
   /// its version to its host.
   void reword(failure& why) const {
     detail::explain_unknown_query(why);
-    if (!kind || why.detail.find(detail::kinds_version_suffix) == std::string::npos)
+    if (!kind || detail::cause_in(why.detail).version == 0)
       return;
     const auto first
         = kind->common_from == 0 && board.service_version() > 0 ? 1 : kind->common_from;
-    why.detail = detail::in_service_terms(std::move(why.detail), first);
+    why.detail = detail::in_service_terms(why.detail, first);
   }
 
   const member_id self;
@@ -61,6 +62,7 @@ struct node_context {
   bool accepts_types = false;                   ///< set before the actors start
   interval election_timeout{0};                 ///< 0 for a client; set before the actors start
   std::shared_ptr<detail::state_checks> checks; ///< null for a client; set before the actors start
+  std::shared_ptr<detail::sum_file> sums;       ///< null for a client; set before the actors start
   call_intake calls;
   exit_latch exits;                     ///< counts the node's running actors
   std::atomic<std::size_t> watchers{0}; ///< number of watchers made from the handles

@@ -22,6 +22,9 @@ struct store_write {
   /// A committed entry of the synced log. This comes in a write of its own, which has no number and
   /// needs no sync. Only a store that returns `recovered_state::commit` receives it.
   std::optional<log_position> commit = {};
+  /// Begins a new file after these entries, so that the next snapshot removes all earlier files. A
+  /// store that deletes the entries of each snapshot can ignore it.
+  bool purges = false;
 };
 
 } // namespace understudy

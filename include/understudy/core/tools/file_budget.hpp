@@ -12,10 +12,13 @@
 
 #include <fcntl.h>
 #include <sys/resource.h>
+#include <sys/select.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <cstdint>
+#include <utility>
 #include <vector>
 
 namespace understudy::detail {
@@ -51,5 +54,17 @@ struct file_budget {
   /// Returns the descriptor from which on an HTTP connection only serves probes.
   [[nodiscard]] std::size_t end_for_callers() const { return end_for_clients() - reserve(); }
 };
+
+/// Gives a connection a number that select(2) cannot take, so that the low numbers stay free for
+/// the libraries of the application. It keeps its number if the new one would reach `end`.
+[[nodiscard]] inline int with_high_number(int socket, std::size_t end = SIZE_MAX) {
+  if (socket < 0 || socket >= FD_SETSIZE)
+    return socket;
+  descriptor high{::fcntl(socket, F_DUPFD_CLOEXEC, FD_SETSIZE)};
+  if (!high || std::cmp_greater_equal(high.get(), std::min(end, file_budget{}.end_for_callers())))
+    return socket;
+  ::close(socket);
+  return high.release();
+}
 
 } // namespace understudy::detail

@@ -17,6 +17,7 @@
 #include <understudy/http/event_stream.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/http/valid_answer.hpp>
+#include <understudy/security/local_user.hpp>
 #include <understudy/security/tls_context.hpp>
 
 #include <boost/asio/steady_timer.hpp>
@@ -188,6 +189,8 @@ private:
   }
 
   void on_head() {
+    if (port_.rank_of)
+      claim_place();
     if (list_ == &port_.extra && has_space())
       move_to(port_.regular);
     if (list_ != &port_.regular && !(is_probe(request()) && reader_->is_complete()))
@@ -198,6 +201,24 @@ private:
     if (reader_->wants_continue())
       return send("HTTP/1.1 100 Continue\r\n\r\n", &http_connection::await_body);
     parse();
+  }
+
+  /// Finds the rank of the caller, and makes space for it in a full port.
+  void claim_place() {
+    if (port_.finds_users && !is_own_user_)
+      is_own_user_ = security::detail::is_own_user(stream_.socket().native_handle());
+    request().is_of_other_user = port_.finds_users && !is_own_user_;
+    rank_ = port_.rank_of(request());
+    if (list_ == &port_.extra && port_.regular.size() >= port_.limits.connections_max)
+      evict_from(port_.regular);
+  }
+
+  /// Closes the oldest connection whose caller has shown fewer rights than this one.
+  void evict_from(const port_state::connection_list& all) const {
+    const auto found
+        = std::ranges::find_if(all, [&](const auto& one) { return one->rank_ < rank_; });
+    if (const auto other = found != all.end() ? *found : nullptr)
+      other->close();
   }
 
   void await_body() {
@@ -249,6 +270,10 @@ private:
   // -- responses ----------------------------------------------------------------------------------
 
   void respond(http_answer answer) {
+    if (!answer.private_detail.empty())
+      port_.log_private(answer.private_detail);
+    if (answer.more && port_.streams.size() >= port_.limits.streams_max)
+      evict_from(port_.streams);
     if (answer.more && port_.streams.size() >= port_.limits.streams_max)
       return refuse(port_.refusal(http_shortage::streams, false));
     // The response to a write is never replaced, because the write is applied.
@@ -474,6 +499,8 @@ private:
   std::size_t discarded_ = 0; ///< bytes after the last response
   bool input_ended_ = false;  ///< the server has stopped waiting for input
   bool watches_caller_ = false;
+  bool is_own_user_ = false;
+  int rank_ = 0; ///< see `http_server::rank_callers`
   clock::time_point asked_at_ = {};
   const std::shared_ptr<std::atomic<interval>> left_after_
       = std::make_shared<std::atomic<interval>>();

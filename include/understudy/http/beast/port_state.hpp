@@ -16,6 +16,7 @@
 #include <future>
 #include <list>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -43,6 +44,8 @@ struct port_state {
   http_server::upload_check check_upload = {};
   http_server::cluster_source cluster = {};
   cors_rules origins = {};
+  http_server::caller_rank rank_of = {};
+  bool finds_users = false;
 
   // Each open connection is in one of these lists, oldest first.
   connection_list regular = {};
@@ -58,6 +61,8 @@ struct port_state {
   bool closed = false;
   std::promise<void> ended = {};                     ///< the port is closed, and has no connection
   std::array<clock::time_point, 3> complain_at = {}; ///< by `http_shortage`
+  std::set<std::string> logged_details = {};         ///< since `details_since`
+  clock::time_point details_since = {};
 
   [[nodiscard]] bool has_space_for(int socket) const {
     return regular.size() < limits.connections_max && std::cmp_less(socket, limits.descriptor_end);
@@ -67,6 +72,17 @@ struct port_state {
   void check_for_end() {
     if (closed && regular.empty() && streams.empty() && extra.empty() && displaced.empty())
       std::exchange(ended, {}).set_value(); // another thread may now destroy this object
+  }
+
+  /// Logs the text that an error withholds from its caller: in each `complaint_interval`, up to
+  /// twenty texts, and each once.
+  void log_private(const std::string& text) {
+    if (const auto now = clock::now(); now >= details_since + complaint_interval) {
+      details_since = now;
+      logged_details.clear();
+    }
+    if (trouble && logged_details.size() < 20 && logged_details.insert(text).second)
+      trouble("a caller got an error without this text: " + text, false);
   }
 
   /// Counts and logs a refusal, and returns its response. See `error_answer` for `retry`.

@@ -8,6 +8,7 @@
 /// a request is invalid if two programs could disagree about its end (RFC 9112).
 
 #include <understudy/core/errors.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/core/tools/plain_text.hpp>
 #include <understudy/http/error_answer.hpp>
 #include <understudy/http/http_limits.hpp>
@@ -179,7 +180,8 @@ private:
 
   void on_header_impl(beast::error_code&) override {
     if (!is_known_method_)
-      return refuse("undecodable", "'" + request_.method.substr(0, 80) + "' is not a method");
+      return refuse("undecodable",
+                    "'" + understudy::detail::cut_text(request_.method, 80) + "' is not a method");
     if (target_.size() > limits_.line_bytes_max) {
       refuse("too_large",
              "the path and the query exceed " + std::to_string(limits_.line_bytes_max) + " bytes");

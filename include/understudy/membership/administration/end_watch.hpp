@@ -11,6 +11,7 @@
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/roster/roster.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <map>
@@ -22,14 +23,24 @@ namespace understudy::detail {
 class end_watch {
 public:
   void lost(const peer_lost& what, const core_view& view, instant now) {
-    if (!what.gone || !view.newest.content || !find(*view.newest.content, what.who))
+    if (!view.newest.content || !find(*view.newest.content, what.who))
       return;
+    if (!what.gone) {
+      last_break_ = {what.who, now};
+      return;
+    }
     auto& known = ends_[what.who];
     known.at = now;
+    const bool has_just_broken = last_break_.who == what.who && now - last_break_.at < redial_time;
+    known.cut_off = has_just_broken ? last_break_.at : now;
     known.last = view.last.index;
   }
 
-  void connected(member_id who) { ends_.erase(who); }
+  void connected(member_id who) {
+    ends_.erase(who);
+    if (last_break_.who == who)
+      last_break_ = {};
+  }
 
   /// Returns the members of the new events. The view can be a heartbeat old, and lack a member's
   /// last entries. So each member is returned once more when the view shows a longer log.
@@ -52,7 +63,7 @@ public:
       s.out.tell(node_event{.what = node_event::kind::process_ended,
                             .who = who,
                             .index = known.last,
-                            .risks_data = risks_data(s.roster(), who)});
+                            .risks_data = risks_data(s, who)});
       known.repeats_after = s.view.last.index;
       due.push_back(who);
     }
@@ -60,11 +71,22 @@ public:
   }
 
   /// Returns true if the end of one more process, after that of `lost`, can cost the majority.
-  [[nodiscard]] bool risks_data(const configuration& in, member_id lost) const {
-    return is_fragile(in, in.voters, lost) || is_fragile(in, in.outgoing, lost);
+  /// The leader also counts the voters that are out of contact as lost.
+  [[nodiscard]] bool risks_data(const monitor_context& s, member_id lost = {}) const {
+    return is_fragile(s, s.roster().voters, lost) || is_fragile(s, s.roster().outgoing, lost);
+  }
+
+  /// Returns the newest stamp that an ended member can have received. Only the leader may call it.
+  [[nodiscard]] log_time reached_by(const monitor_context& s, member_id who) const {
+    const auto found = ends_.find(who);
+    if (found == ends_.end() || s.signs.had_contact(who, found->second.cut_off + in_flight))
+      return s.log_now();
+    return std::max(s.view.led_after, log_time{found->second.cut_off - s.view.founded_at});
   }
 
 private:
+  /// A refusal within this time shows that the end of the process has broken its connection.
+  static constexpr interval redial_time = std::chrono::milliseconds{100};
   /// Time after which an end is not announced, because the member may have restarted unnoticed.
   static constexpr interval recent = std::chrono::seconds{2};
   /// Time after an end from which contact shows a restart. A wrong guess only repeats the event.
@@ -72,25 +94,33 @@ private:
 
   struct end {
     instant at = {};
-    log_index last = {}; ///< of this node's log at that time
+    instant cut_off = {}; ///< since then it has had no connection to this node
+    log_index last = {};  ///< of this node's log at that time
     term_number announced = {};
     std::optional<log_index> repeats_after = {};
   };
 
-  [[nodiscard]] bool is_fragile(const configuration& in, const std::vector<member_id>& voters,
+  struct broken_link {
+    member_id who = {};
+    instant at = {};
+  };
+
+  [[nodiscard]] bool is_fragile(const monitor_context& s, const std::vector<member_id>& voters,
                                 member_id lost) const {
     std::size_t durable = 0;
     std::size_t in_memory = 0;
     for (const auto id : voters) {
-      if (const auto* one = find(in, id); one && one->durable)
+      if (const auto* one = find(s.roster(), id); one && one->durable)
         ++durable;
-      else if (id != lost && !ends_.contains(id))
+      else if (id != lost && !ends_.contains(id)
+               && (!s.view.leads || id == s.self || is_in_contact(s.view, id)))
         ++in_memory;
     }
     return in_memory > 0 && durable + in_memory - 1 <= voters.size() / 2;
   }
 
   std::map<member_id, end> ends_;
+  broken_link last_break_;
 };
 
 } // namespace understudy::detail

@@ -35,8 +35,8 @@ public:
           warn(line, s);
     compare(options, s);
     const auto& in = *s.view.committed.content;
-    if (in.protocol_version < layouts_since || in.machine_version > options.self.machine_version
-        || in.layout.digest != compared_)
+    if (in.protocol_version < command_counts_since
+        || in.machine_version > options.self.machine_version || in.layout.digest != compared_)
       return order_.withdraw(requests);
     const auto drafts = own_drafts(options, in);
     const bool lacks_drafts = drafts != drafts_of(in, s.self);
@@ -77,15 +77,13 @@ private:
   /// Returns the record itself if this member needs no vote.
   [[nodiscard]] static recorded_layout choose(const wire::detail::build_types& types,
                                               const configuration& in) {
-    auto own = layout_for(in, types);
+    auto own = types.record_in(in.machine_version);
     if (in.layout.version < in.machine_version)
       return own;
     if (own.types == in.layout.types)
       return in.layout;
     if (types.overrides) // an operator can also accept other queries
       return {own.version, digest_of(own.types.view(), own.version), own.types};
-    if (in.protocol_version < command_counts_since)
-      return in.layout;
     if (own.digest != in.layout.digest && types.extends(in.layout))
       return own;
     own.digest = 0;
@@ -96,7 +94,8 @@ private:
   /// types.
   [[nodiscard]] std::vector<std::uint64_t> own_drafts(const monitor_options& options,
                                                       const configuration& in) {
-    if (options.self.machine_version == in.machine_version || options.types.overrides)
+    if (declared_version(options.self, options.types.structures, in) == in.machine_version
+        || options.types.overrides)
       return {};
     if (draft_ == 0)
       draft_ = layout_draft::of(0, options.types.digest_in(options.self.machine_version));

@@ -26,38 +26,6 @@
 
 namespace understudy {
 
-/// Returns the first protocol version whose leaders take `what`.
-[[nodiscard]] inline std::uint32_t protocol_needed_for(const order& what) {
-  if (std::holds_alternative<amend_rules>(what))
-    return amendments_since;
-  if (std::holds_alternative<use_protocol_version>(what))
-    return protocol_in_use_since;
-  if (std::holds_alternative<declare_zone>(what)
-      || std::holds_alternative<prefer_leader_zone>(what))
-    return zones_since;
-  return 1;
-}
-
-/// Returns `what` in a form that `leader` can decode, by its protocol version in `roster`. An older
-/// leader can only replace all settings, so an amendment starts from those in `roster`.
-[[nodiscard]] inline expected<order> order_for(member_id leader, const order& what,
-                                               const configuration& roster) {
-  const auto needed = protocol_needed_for(what);
-  if (needed == 1)
-    return what;
-  const auto* shown = find(roster, leader);
-  if (!shown)
-    return fail(errc::no_leader, "this node has no roster with the leader yet: try again");
-  if (shown->protocol_version >= needed)
-    return what;
-  const auto* amendment = std::get_if<amend_rules>(&what);
-  if (!amendment)
-    return tl::unexpected{lacks_protocol(roster, *shown, needed)};
-  return amended(roster.rules, amendment->values).map([](const settings& all) {
-    return order{set_rules{all}};
-  });
-}
-
 /// Sends the admin requests of an operator at this node, and of the node itself.
 class admin_sender {
 public:
@@ -118,9 +86,9 @@ public:
   /// Sends the due requests, to `handler` if this node leads, and ends those that are out of time.
   /// With a `relay`, they travel through that member.
   void pump(monitor_context s, admin_handler& handler, member_id relay = {}) {
-    std::erase_if(
-        open_, [&](open_order& one) { return is_over(one, s) || !send(one, s, handler, relay); });
-    for (const auto& one : open_) {
+    std::erase_if(open_, [&](const open_order& one) { return is_over(one, s); });
+    for (auto& one : open_) {
+      send(one, s, handler, relay);
       s.out.wake(one.deadline);
       if (s.view.leader && !s.view.leads)
         s.out.wake(one.next);
@@ -157,30 +125,22 @@ private:
     [[nodiscard]] member_id sent_to() const { return asked.empty() ? member_id{} : asked.back(); }
   };
 
-  /// Sends the request if it is due. Returns false if it has ended, because the leader is too old.
-  [[nodiscard]] bool send(open_order& one, monitor_context& s, admin_handler& handler,
-                          member_id relay) {
+  /// Sends the request if it is due.
+  void send(open_order& one, monitor_context& s, admin_handler& handler, member_id relay) {
     const auto leader = s.view.leader;
     if (!leader || (one.sent_to() == leader && one.term == s.view.term && s.now < one.next))
-      return true;
-    auto what = s.view.leads ? one.what : order_for(leader, one.what, s.roster());
-    if (!what) {
-      const expected<log_index> refusal = tl::unexpected{std::move(what.error())};
-      finish(one, one.sent_to() ? in_doubt(one, refusal) : refusal, s);
-      return false;
-    }
+      return;
     one.crossed_terms = one.crossed_terms || (one.sent_to() && one.term != s.view.term);
     if (one.sent_to() != leader)
       one.asked.push_back(leader);
     one.term = s.view.term;
     one.next = s.now + options_->seat_retry;
     if (s.view.leads)
-      handler.take(s.self, one.id, std::move(*what), s);
+      handler.take(s.self, one.id, one.what, s);
     else if (relay && relay != leader)
-      s.out.send(relay, relayed{.peer = leader, .what = order_request{one.id, std::move(*what)}});
+      s.out.send(relay, relayed{.peer = leader, .what = order_request{one.id, one.what}});
     else
-      s.out.send(leader, order_request{one.id, std::move(*what)});
-    return true;
+      s.out.send(leader, order_request{one.id, one.what});
   }
 
   /// Returns the result of a request that an earlier attempt may have executed. The node's own

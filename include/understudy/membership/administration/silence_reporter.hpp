@@ -17,6 +17,7 @@
 #include <understudy/roster/roster.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -50,18 +51,26 @@ public:
         known = {std::max(known.since, s.now - o.suspect_after)};
       watch(one.id, known, o, s, ends);
     }
+    watch_risk(o, s, ends.risks_data(s));
   }
 
   /// The leader may be the only node that was connected to `who`, and it may have no host.
   static void report_end(member_id who, const monitor_options& o, monitor_context s,
                          const end_watch& ends) {
-    if (o.encode_silence && s.view.leads)
-      report({who, s.view.last.index, ends.risks_data(s.roster(), who), true}, o, s);
+    if (!o.encode_silence || !s.view.leads)
+      return;
+    member_silent what{who, s.view.last.index, ends.risks_data(s, who), true};
+    if (what.risks_data)
+      what.reached = ends.reached_by(s, who);
+    report(what, o, s);
   }
 
 private:
   /// A late renewal of a host, or a lost command, can void a report.
   static constexpr int reports_max = 3;
+  /// Number of reports on the end of a risk. The first can cross a report of that risk.
+  static constexpr int reliefs_max = 2;
+  static constexpr interval risk_pause = std::chrono::seconds{2};
 
   struct silence {
     instant since = {};
@@ -84,11 +93,29 @@ private:
     if (s.now < due)
       return s.out.wake(std::max(due, s.now + o.suspect_after / 8));
     ++known.reports;
-    report({who, std::exchange(known.through, {}), ends.risks_data(s.roster(), who)}, o, s);
+    report({who, std::exchange(known.through, {}), ends.risks_data(s, who)}, o, s);
+  }
+
+  /// Repeats a risk to the data while it lasts, and then reports its end. The state machine forgets
+  /// a risk that is not repeated. That ends a risk whose last report is lost, and that of a cluster
+  /// which could never survive a death.
+  void watch_risk(const monitor_options& o, monitor_context& s, bool risks_data) {
+    const auto& in = s.roster();
+    if (risks_data && (in.voters.size() < 2 || in.rules.max_voters < 3))
+      return;
+    if (risks_data && std::exchange(reliefs_left_, reliefs_max) < reliefs_max)
+      risk_at_ = s.now + risk_pause;
+    const bool is_due = s.now >= risk_at_ || (!risks_data && reliefs_left_ == reliefs_max);
+    if (!is_due || reliefs_left_ == 0)
+      return;
+    reliefs_left_ -= risks_data ? 0 : 1;
+    risk_at_ = s.now + (risks_data ? risk_pause : limit_of(o));
+    report({{}, s.view.last.index, risks_data, true}, o, s);
   }
 
   static void report(const member_silent& what, const monitor_options& o, monitor_context& s) {
-    for (auto& body : o.encode_silence(what, s.view.committed.content->machine_version))
+    const auto& in = *s.view.committed.content;
+    for (auto& body : o.encode_silence(what, in.machine_version, in.protocol_version))
       s.out.tell(local_call{.body = command{.body = std::move(body)},
                             .deadline = s.now + limit_of(o),
                             .urgent = true,
@@ -98,6 +125,8 @@ private:
   std::map<member_id, silence> members_; ///< empty unless this node leads
   instant pumped_ = {};
   instant next_look_ = {};
+  instant risk_at_ = {}; ///< the time of the next report without a member
+  int reliefs_left_ = 0;
 };
 
 } // namespace understudy::detail

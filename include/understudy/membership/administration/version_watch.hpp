@@ -7,6 +7,7 @@
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/roster.hpp>
+#include <understudy/roster/structure_check.hpp>
 
 #include <memory>
 #include <utility>
@@ -25,6 +26,8 @@ public:
   void pump(monitor_context s, admin_sender& requests) {
     const auto& known = *s.view.committed.content;
     declare_build(known, requests, s);
+    if (known.awaits_raise())
+      return;
     declare_own_zone(known, requests, s);
     ask_for_pin(known, requests, s);
   }
@@ -35,19 +38,17 @@ private:
   void declare_build(const configuration& known, admin_sender& requests, monitor_context& s) {
     const auto& own = options_->self;
     const auto& shown = *find(known, s.self);
+    const auto version = detail::declared_version(own, options_->types.structures, known);
     if (own.machine_version < known.machine_version
-        || (shown.protocol_version == own.protocol_version
-            && shown.machine_version == own.machine_version)
+        || (shown.protocol_version == own.protocol_version && shown.machine_version == version)
         || own.protocol_version < known.protocol_version)
       return order_.withdraw(requests);
-    repeat(order_, declare_versions{own.id, own.protocol_version, own.machine_version}, requests,
-           s);
+    repeat(order_, declare_versions{own.id, own.protocol_version, version}, requests, s);
   }
 
-  /// The roster has no zones until the cluster uses a protocol version with them.
   void declare_own_zone(const configuration& known, admin_sender& requests, monitor_context& s) {
     const auto& own = options_->self;
-    if (known.protocol_version < zones_since || zone_of(known, own.id) == own.zone)
+    if (zone_of(known, own.id) == own.zone)
       return zone_order_.withdraw(requests);
     repeat(zone_order_, declare_zone{own.id, own.zone}, requests, s);
   }

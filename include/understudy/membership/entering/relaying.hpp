@@ -10,18 +10,12 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/protocol_version.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/roster/roster.hpp>
 
 #include <utility>
 
 namespace understudy {
-
-/// Returns true if `a` and `b` are members that know the message `relayed`.
-[[nodiscard]] inline bool knows_relays(const configuration& roster, member_id a, member_id b) {
-  return knows_protocol(roster, a, relays_since) && knows_protocol(roster, b, relays_since);
-}
 
 /// Passes a message of `from` to its receiver, which does not pass it on again.
 inline void pass_on(member_id from, relayed& m, monitor_context s) {
@@ -30,16 +24,14 @@ inline void pass_on(member_id from, relayed& m, monitor_context s) {
   if (auto* refusal = std::get_if<enter_reply>(&m.what))
     return from == s.view.leader ? s.out.send(m.peer, std::move(*refusal)) : void();
   const auto to = m.peer ? m.peer : s.view.leader;
-  if (to != s.self && to != from && knows_relays(s.roster(), from, to))
+  if (to != s.self && to != from && find(s.roster(), to))
     s.out.send(to, relayed{.peer = from, .is_last_hop = true, .what = std::move(m.what)});
 }
 
 /// Passes the request of a newcomer to the leader, if this node is a follower. The connection of
 /// the newcomer has proved its name.
 inline void pass_on(const enter_request& asked, monitor_context s) {
-  const auto knows
-      = [&](member_id id) { return knows_protocol(s.roster(), id, relayed_entries_since); };
-  if (!s.view.leads && has_vote(s.roster(), s.self) && knows(s.self) && knows(s.view.leader))
+  if (!s.view.leads && has_vote(s.roster(), s.self) && find(s.roster(), s.view.leader))
     s.out.send(s.view.leader,
                relayed{.peer = asked.newcomer.id, .is_last_hop = true, .what = asked});
 }

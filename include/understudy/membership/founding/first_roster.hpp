@@ -11,6 +11,7 @@
 #include <understudy/membership/options.hpp>
 #include <understudy/roster/roster.hpp>
 #include <understudy/roster/seats.hpp>
+#include <understudy/roster/structure_check.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -66,7 +67,7 @@ first_roster(std::vector<const founding_report*> founders, const monitor_options
     next.cluster = {random.next()};
   std::ranges::sort(founders, {}, [](const founding_report* r) { return r->self.name; });
   next.machine_version = options.self.machine_version;
-  next.protocol_version = protocol_to_use(options.self.protocol_version);
+  next.protocol_version = options.self.protocol_version;
   for (const auto* founder : founders) {
     auto ruling = founder->self.id == options.self.id
                       ? admission_ruling{}
@@ -80,17 +81,17 @@ first_roster(std::vector<const founding_report*> founders, const monitor_options
     added.status = standing::present;
     added.pinned = ruling.verdict == admission_verdict::as_listener;
     next.machine_version = std::min(next.machine_version, added.machine_version);
-    next.protocol_version
-        = std::min(next.protocol_version, protocol_to_use(added.protocol_version));
+    next.protocol_version = std::min(next.protocol_version, added.protocol_version);
   }
-  fit_to_protocol(next);
+  detail::count_from_one(next, options.types);
   for (const auto& seated : seats(next).members)
     if (seated.claim == claim::voter)
       next.voters.push_back(seated.id);
   if (before)
     if (auto good = detail::replace_lost(next, *before); !good)
       return tl::unexpected<failure>{std::move(good.error())};
-  return first_roster_result{std::make_shared<const configuration>(std::move(next)), !before};
+  return first_roster_result{
+      std::make_shared<const configuration>(detail::pin_in_memory(std::move(next))), !before};
 }
 
 } // namespace understudy

@@ -13,11 +13,15 @@
 /// its data meanwhile, the founder makes another configuration in a newer term. If too many nodes
 /// lose their data, a committed write may be lost. Then the remaining nodes wait for an operator.
 /// docs/model/founding_together.pml checks these rules.
+///
+/// A node that awaits its bootstrap neither votes nor asks for votes. An operator's request at any
+/// node reaches the other nodes in its reports. A stored configuration proves an earlier request.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/membership/entering.hpp>
+#include <understudy/membership/founding/bootstrap_advice.hpp>
 #include <understudy/membership/founding/first_roster.hpp>
 #include <understudy/membership/founding/founder_list.hpp>
 #include <understudy/membership/options.hpp>
@@ -64,13 +68,19 @@ public:
     expect_ = stored ? stored->members.size() : options_->expect;
     active_
         = view.founding.possible && expect_ > 0 && (stored ? self != nullptr : !entering.cluster());
+    own_.bootstraps = own_.bootstraps && active_;
     if (!active_)
       return;
     if (self && !entering.accepted()) // its place is in its log, as after a restart
       entering.returned(*self, stored->cluster);
     others_.expire(now);
     obstacle_ = what_is_missing(self != nullptr);
-    follow(view, out);
+    own_.bootstraps = own_.bootstraps || stored
+                      || !others_.all([](const founding_report& r) { return !r.bootstraps; });
+    if (options_->awaits_bootstrap && !own_.bootstraps)
+      obstacle_ = detail::awaited_bootstrap(obstacle_);
+    else
+      follow(view, out);
     if (obstacle_.code == errc::none) {
       obstacle_ = {errc::no_leader,
                    "all " + of_expected() + " expected nodes are here, and found their cluster"};
@@ -80,6 +90,14 @@ public:
     entering.refused(obstacle_);
     complain(self != nullptr, now, out);
     out.wake(next_);
+  }
+
+  /// Takes an operator's request. Fails unless exactly the expected nodes are here.
+  [[nodiscard]] expected<void> release() {
+    if (auto why = what_is_missing(false); why.code != errc::none)
+      return tl::unexpected{std::move(why)};
+    own_.bootstraps = true;
+    return {};
   }
 
   /// Returns true while the node waits for the first leader of its cluster.
@@ -233,6 +251,9 @@ private:
     auto what = own_;
     if (stored != own_.stored)
       what.first = first_;
+    const auto* peer = others_.find(to);
+    if (!peer || peer->self.protocol_version < detail::bootstrap_reports_since)
+      what.bootstraps = false;
     out.send(to, std::move(what));
   }
 

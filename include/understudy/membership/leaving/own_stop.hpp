@@ -48,7 +48,7 @@ public:
     if (!announced_ || !own || own->status != standing::present)
       return false;
     const auto& in = *s.view.committed.content;
-    return in.protocol_version >= stop_marks_since && in.members.size() > 1;
+    return !in.awaits_raise() && in.members.size() > 1;
   }
 
   /// Returns true if the members that continue need this node's vote to get a majority of their
@@ -106,27 +106,19 @@ public:
     };
     if (!find(in, s.self) || std::ranges::none_of(in.members, continues))
       return {};
-    std::string text;
     const auto is_durable = [&](member_id id) { return find(in, id)->durable; };
     const auto running
         = std::ranges::count_if(in.voters, [&](member_id id) { return continues(*find(in, id)); });
     if (has_vote(in, s.self) && 2 * running <= std::ssize(in.voters))
-      text = "the other members take no writes until a majority of the voters "
+      return "the other members take no writes until a majority of the voters "
              + names_among(in.members, in.voters)
              + " runs again. Keep this node's directory. To shrink a cluster, use leave, or first "
                "lower min_voters";
-    else if (is_without_seat(s) && options_->self.durable
-             && std::ranges::none_of(in.voters, is_durable))
-      text
-          = "no voter has a directory any more, so their stop would lose the data. Start the nodes "
-            "without a directory as listeners";
-    if (announced_ && in.protocol_version < stop_marks_since)
-      text += std::string{text.empty() ? "" : "; "} + "the cluster uses protocol version "
-              + std::to_string(in.protocol_version)
-              + ", so a node that never returns must be evicted. Update all nodes, and run "
-                "use-protocol "
-              + std::to_string(stop_marks_since);
-    return text;
+    if (is_without_seat(s) && options_->self.durable && std::ranges::none_of(in.voters, is_durable))
+      return "no voter has a directory any more, so their stop would lose the data. Start the "
+             "nodes "
+             "without a directory as listeners";
+    return {};
   }
 
 private:

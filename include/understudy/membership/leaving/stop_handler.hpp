@@ -45,8 +45,6 @@ public:
     const auto& in = s.roster();
     if (std::exchange(roster_, s.view.newest.index) != s.view.newest.index)
       std::erase_if(reports_, [&](const auto& one) { return !find(in, one.first); });
-    if (in.protocol_version < stop_marks_since)
-      return;
     for (const auto& m : in.members)
       if (const auto found = reports_.find(m.id);
           found != reports_.end() && contradicts(found->second.what, m))
@@ -85,19 +83,11 @@ public:
     return all;
   }
 
-  /// Returns the way in which a member stops. Older releases report nothing, and by default their
-  /// durable nodes keep their seats.
-  [[nodiscard]] stop_kind kind_of(const member& who, const configuration& in) const {
+  /// Returns the way in which a member stops. A member that would leave sends no report.
+  [[nodiscard]] stop_kind kind_of(const member& who) const {
     const auto found = reports_.find(who.id);
-    if (found == reports_.end())
-      return who.durable && who.protocol_version < stop_reports_since ? stop_kind::shut_down
-                                                                      : stop_kind::leave;
-    const auto kind = found->second.what.kind;
-    if (kind != stop_kind::step_aside)
-      return kind;
-    return !who.durable                             ? stop_kind::leave
-           : in.protocol_version < stop_marks_since ? stop_kind::shut_down
-                                                    : kind;
+    const auto kind = found == reports_.end() ? stop_kind::leave : found->second.what.kind;
+    return kind == stop_kind::step_aside && !who.durable ? stop_kind::leave : kind;
   }
 
 private:

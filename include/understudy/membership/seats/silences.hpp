@@ -101,7 +101,7 @@ private:
     const bool lacks_voter = !voters_of(in).empty();
     for (const auto& m : in.members)
       if ((is_among(in.voters, m.id) || m.id == first || (lacks_voter && in_line(m)))
-          && m.id != s.self && !contains(m.id) && m.protocol_version >= stop_reports_since)
+          && m.id != s.self && !contains(m.id))
         s.out.send(m.id, known_);
   }
 

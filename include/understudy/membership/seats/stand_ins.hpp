@@ -20,7 +20,7 @@ namespace understudy::detail {
 
 /// Returns true if absent voters lose their seats before `evict_after_ms`.
 [[nodiscard]] inline bool has_quick_seats(const configuration& in) {
-  return in.protocol_version >= quick_seats_since && in.rules.keep_seats == 0;
+  return in.rules.keep_seats == 0;
 }
 
 /// Returns the voters with `successor` in place of `voter`, in join order.

@@ -27,19 +27,16 @@ public:
   /// Sends this node's report after each `pause`. The leader gets it with the usual `presence`.
   void pump(monitor_context s, interval pause) {
     const auto& in = s.roster();
-    const auto takes_part = [&](member_id id) {
-      return has_vote(in, id) && understudy::knows_protocol(in, id, voter_links_since);
-    };
-    if (!has_zones(in.members) || !takes_part(s.self)) {
+    if (!has_zones(in.members) || !has_vote(in, s.self)) {
       *this = {};
       return;
     }
     if (s.now >= next_) {
       next_ = s.now + pause;
-      std::erase_if(peers_, [&](const auto& one) { return !takes_part(one.first); });
+      std::erase_if(peers_, [&](const auto& one) { return !has_vote(in, one.first); });
       own_ = {};
       for (const auto id : in.voters)
-        if (id != s.self && takes_part(id)
+        if (id != s.self
             && s.now - peers_.try_emplace(id, peer{s.now}).first->second.heard > 2 * pause)
           own_.unheard.push_back(id);
       for (const auto& [id, known] : peers_)

@@ -51,10 +51,13 @@ public:
     if (!token)
       return tl::unexpected{token.error()};
     static_cast<void>(submit(mail::leave{{holder_.value++}}));
-    static_cast<void>(
-        structures::detail::types_of(kinds, terms->version, false, [this](std::string_view line) {
-          context_.warnings.emplace_back(line);
-        }));
+    const auto warn = [this](std::string_view line) { context_.warnings.emplace_back(line); };
+    const auto types = structures::detail::types_of(kinds, terms->version, false, warn);
+    if (!types)
+      return tl::unexpected{types.error()};
+    for (const auto& one : *types) // the service may have recorded the field
+      if (const auto clocks = one.types.check_clocks(nullptr).value_or(""); !clocks.empty())
+        warn(clocks);
     kinds_version_ = terms->version;
     context_.port = shared_from_this();
     host_.emplace(context_, std::move(kinds), *token, std::move(*terms));
@@ -92,6 +95,8 @@ public:
   expected<reply> call(member_route to, expected<request_body> what) override {
     settle();
     auto got = bench_target{log_, to}.run(std::move(what));
+    if (!got)
+      understudy::detail::take_code(got.error());
     return settle() ? reworded(std::move(got)) : tl::unexpected{log_.health().error()};
   }
 
@@ -99,8 +104,10 @@ public:
                        idempotency_key key) override {
     if (!host_ && wants_answer)
       return fail(errc::rejected, "the bench has no kinds: call `host` first");
-    return await([&](auto then) { begin_send(std::move(what), wants_answer, then, key); });
+    return await([&](auto then) { begin_send(std::move(what), wants_answer, then, key, caller_); });
   }
+
+  void call_as(std::string caller) override { caller_ = std::move(caller); }
 
   expected<bytes> ask(expected<name_query> what) override {
     if (!what)
@@ -133,22 +140,28 @@ public:
   }
 
   any_actor name_front(std::string_view name, message_encoder encode) override {
-    return spawn_front([this, to = std::string{name}, encode](caf::mailbox_element& message,
-                                                              caf::response_promise done) {
-      auto asked = encode(message, to);
-      const auto respond = [done, decode = asked.decode](const expected<bytes>& got) mutable {
-        auto result
-            = decode ? decode(got) : got.map([](const bytes&) { return caf::make_message(); });
-        if (!result)
-          done.deliver(as_caf_error(result.error()));
-        else if (decode || !done.async())
-          done.deliver(std::move(*result));
-      };
-      if (asked.asked)
-        begin_read(std::move(*asked.asked), respond);
-      else
-        begin_send(std::move(asked.what), done.pending(), respond);
-    });
+    const auto check = [to = std::string{name}, encode](caf::mailbox_element& message) {
+      const auto asked = host_link::of_this_thread() ? encode(message, to) : encoded_message{};
+      return asked.what ? refusal_in_handler(asked.what->to) : std::nullopt;
+    };
+    return spawn_front(
+        [this, to = std::string{name}, encode](caf::mailbox_element& message,
+                                               caf::response_promise done) {
+          auto asked = encode(message, to);
+          const auto respond = [done, decode = asked.decode](const expected<bytes>& got) mutable {
+            auto result
+                = decode ? decode(got) : got.map([](const bytes&) { return caf::make_message(); });
+            if (!result)
+              done.deliver(as_caf_error(result.error()));
+            else if (decode || !done.async())
+              done.deliver(std::move(*result));
+          };
+          if (asked.asked)
+            begin_read(std::move(*asked.asked), respond);
+          else
+            begin_send(std::move(asked.what), done.pending(), respond);
+        },
+        check);
   }
 
 private:
@@ -157,8 +170,10 @@ private:
 
   // -- the calls of blocking handlers -------------------------------------------------------------
 
-  call_result request(mail::letter what, mail::asker by, const understudy::detail::kind_outline&,
-                      const patience& how) override {
+  [[nodiscard]] member_route route() const override { return context_.boxes.route; }
+
+  call_result request(mail::letter what, mail::inner_origin by,
+                      const understudy::detail::kind_outline&, const patience& how) override {
     return await_in_handler(what.to, how, [&](const result_taker<bytes>& then) {
       sender_.add_inner(what, std::move(by), end_of_wait(actors_.now(), how.limit), then);
     });
@@ -194,12 +209,12 @@ private:
   }
 
   void begin_send(expected<mail::letter> what, bool wants_answer, mail::sender::taker then,
-                  idempotency_key key = {}) {
+                  idempotency_key key = {}, std::string caller_name = {}) {
     if (!what)
       return then(tl::unexpected{std::move(what.error())});
     sender_.add(std::move(*what), wants_answer,
                 end_of_wait(actors_.now(), context_.options.timeout), std::move(then),
-                std::string{key.value_or("")});
+                std::string{key.value_or("")}, nullptr, {}, false, std::move(caller_name));
   }
 
   void begin_read(name_query what, result_taker<bytes> then) {
@@ -232,13 +247,14 @@ private:
   }
 
   /// The actor ignores the messages that it gets while the bench is destroyed.
-  [[nodiscard]] any_actor spawn_front(bench_front::taker take) {
+  [[nodiscard]] any_actor spawn_front(bench_front::taker take,
+                                      const bench_front::guard& check = {}) {
     const bench_front::taker guarded
         = [bench = weak_from_this(), take = std::move(take)](auto& message, auto done) {
             if (!bench.expired())
               take(message, std::move(done));
           };
-    return forget_type(actors_.get().spawn<bench_front>(guarded));
+    return forget_type(actors_.get().spawn<bench_front>(guarded, check));
   }
 
   /// Runs until all further work waits for a later time.
@@ -283,6 +299,7 @@ private:
   bench_context context_;
   bench_driver<mail::call_driver> calls_{context_.boxes};
   mail::sender sender_{calls_, holder_id{1}};
+  std::string caller_;
   name_reader reader_{calls_};
   instant callers_wake_ = instant::max();
   std::optional<bench_host> host_;

@@ -75,7 +75,6 @@ private:
     actor_link(bench_host& to, const mail::activation_start& of)
         : host_link{of, to.lease_}, to_{to}, tell_{to.teller()} {
       token.value += to.context_.failovers;
-      refuses_narrowing = true;
       resets = to.resets_;
     }
 

@@ -33,14 +33,13 @@ public:
   void begin_at(std::uint32_t version) {
     version_ = version;
     machine_ = blank_->copy();
-    if (version > 1)
-      guard([&] { machine_->use_version(version); });
+    guard([&] { machine_ = blank_->copy_in(version, protocol_newest); });
   }
 
   void use_newest_version() {
     if (const auto before = std::exchange(version_, kind().version); before != version_)
       guard([&] {
-        reset_unused_fields(machine_, *blank_, before);
+        reset_unused_fields(machine_, *blank_, before, protocol_newest);
         machine_->use_version(version_);
       });
   }
@@ -87,7 +86,7 @@ private:
                                        + std::to_string(limit));
     if (auto checked = machine_->kind().check(body); !checked)
       return tl::unexpected{std::move(checked.error())};
-    if (const auto since = kind().since_in(body); since > version_)
+    if (const auto since = kind().since_in(body, protocol_newest); since > version_)
       return fail(errc::version_not_in_use, "the command needs version " + std::to_string(since)
                                                 + ", but the bench uses "
                                                 + std::to_string(version_));

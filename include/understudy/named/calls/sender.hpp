@@ -10,9 +10,12 @@
 /// The number of the last answer that was read would hide and drop the answers of a new cluster. So
 /// only one `send` carries that number, and the sender then forgets it. A poll without it is safe.
 
+#include <understudy/core/causes.hpp>
+#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/following/log_follower.hpp>
+#include <understudy/named/calls/attempt_journal.hpp>
 #include <understudy/named/calls/channel.hpp>
 #include <understudy/named/calls/name_windows.hpp>
 #include <understudy/named/calls/sender_check.hpp>
@@ -27,6 +30,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -70,10 +74,12 @@ public:
 
   /// An empty `key` stands for a message without an idempotency key. With `types`, the message
   /// is sent only if they fit the recorded layout of its kind. A plain `send` of CAF can want
-  /// an answer, but it goes at once, because its sender does not wait for that answer.
+  /// an answer, but it goes at once, because its sender does not wait for that answer. A
+  /// `caller_name` needs version 6 of `mailboxes`.
   void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {},
            const understudy::detail::kind_outline* types = nullptr,
-           understudy::detail::http_caller http = {}, bool is_plain_send = false) {
+           understudy::detail::http_caller http = {}, bool is_plain_send = false,
+           std::string caller_name = {}) {
     if (auto bad
         = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
       return then(fail(errc::rejected, std::move(*bad)));
@@ -81,32 +87,39 @@ public:
       return then(fail(errc::too_large, "the message to " + what.to + " has 64 MiB or more"));
     if (bytes_ >= open_bytes_max)
       return then(fail(errc::overloaded, "this process has 64 MiB of open messages"));
-    ++newest_.value;
-    bytes_ += what.size() + key.size();
-    deadlines_.emplace_hint(deadlines_.end(), deadline, newest_);
-    arrived_.emplace_back(newest_, std::move(http));
     const bool is_request = wants_answer && !is_plain_send && what.delay == interval{0};
-    open_.emplace_hint(open_.end(), newest_,
-                       request{std::move(what), wants_answer, is_request, deadline, std::move(then),
-                               std::move(key), types, is_plain_send});
+    open({std::move(what), wants_answer, is_request, deadline, std::move(then), std::move(key),
+          types, is_plain_send, std::move(caller_name)});
+    arrived_.emplace_back(newest_, std::move(http));
   }
 
-  /// Adds the request of a handler, which needs version 5 of `mailboxes`. An earlier attempt may
-  /// have sent it, so each error is `outcome_unknown` unless `mailboxes` has refused the request.
-  void add_inner(letter what, asker by, instant deadline, const taker& then,
+  /// Adds the request of a handler. An earlier attempt may have sent it, so an error is
+  /// `outcome_unknown` or `overloaded`, unless `mailboxes` has refused the request.
+  ///
+  /// It passes the window of its name, because `mailboxes` must see whom each handler waits for.
+  /// Handlers have twice the space of callers.
+  void add_inner(letter what, inner_origin by, instant deadline, const taker& then,
                  const understudy::detail::kind_outline* types = nullptr) {
-    const auto before = newest_;
+    if (bytes_ >= 2 * open_bytes_max)
+      return then(fail(errc::overloaded, "this process has 128 MiB of open messages"));
     const auto is_judged = std::make_shared<bool>(false);
-    add(
-        std::move(what), true, deadline,
-        [then, is_judged](expected<bytes> got) {
-          if (!got && !*is_judged)
-            got.error().code = errc::outcome_unknown;
-          then(std::move(got));
-        },
-        {}, types);
-    if (newest_ != before)
-      open_.at(newest_).inner = std::make_unique<inner_part>(inner_part{std::move(by), is_judged});
+    const auto judged = [then, is_judged](expected<bytes> got) {
+      if (!got && !*is_judged)
+        got.error().code = errc::outcome_unknown;
+      then(std::move(got));
+    };
+    auto& added = open({std::move(what),
+                        true,
+                        true,
+                        deadline,
+                        judged,
+                        {},
+                        types,
+                        false,
+                        {},
+                        std::make_unique<inner_part>(inner_part{std::move(by), is_judged})});
+    added.is_held = false;
+    unsent_.insert(unsent_.end(), newest_);
   }
 
   [[nodiscard]] instant step(instant now) {
@@ -136,7 +149,7 @@ private:
   static constexpr std::size_t buckets = 16'384;
 
   struct inner_part {
-    asker by;
+    inner_origin by;
     std::shared_ptr<bool> is_judged; ///< `mailboxes` has looked its key up
   };
 
@@ -149,6 +162,7 @@ private:
     std::string key;
     const understudy::detail::kind_outline* types = nullptr;
     bool is_plain_send = false;
+    std::string caller_name = {};
     std::unique_ptr<inner_part> inner = nullptr;
     bool is_awaited = false;   ///< its `send` has ended
     bool is_held = true;       ///< it waits for the window of its name
@@ -156,6 +170,12 @@ private:
     std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
 
     [[nodiscard]] bool has_key() const { return !key.empty() || inner; }
+    [[nodiscard]] bool has_asker() const { return inner || !caller_name.empty(); }
+    [[nodiscard]] std::uint64_t size() const {
+      const auto* by = inner ? &inner->by : nullptr;
+      return what.size() + key.size() + caller_name.size()
+             + (by ? by->of.name.size() + (by->terms ? by->terms->size() : 0) : 0);
+    }
   };
 
   /// An open `send`.
@@ -169,6 +189,13 @@ private:
 
   [[nodiscard]] static bool is_final(errc code) {
     return understudy::detail::is_lasting_error(code) || code == errc::storage_full;
+  }
+
+  request& open(request added) {
+    ++newest_.value;
+    bytes_ += added.size();
+    deadlines_.emplace_hint(deadlines_.end(), added.deadline, newest_);
+    return open_.emplace_hint(open_.end(), newest_, std::move(added))->second;
   }
 
   void admit() {
@@ -240,11 +267,12 @@ private:
     send batch{id_, sent.seen};
     std::vector<std::string> keys;
     std::vector<asker> askers;
+    std::vector<std::optional<request_terms>> terms;
     auto space = sending_.space();
     for (auto i = unsent_.begin(); i != unsent_.end(); i = unsent_.erase(i)) {
       const auto& one = open_.at(*i);
       const auto fits = check_.verdict_on(one.types, one.what, now);
-      if (!fits || !*fits || !space.admits(one.what.size()) || is_in_flight(one))
+      if (!fits || !*fits || !space.admits(one.size()) || is_in_flight(one))
         break;
       const auto mark = one.is_plain_send && one.wants_answer ? send::item::patient : 0;
       batch.items.push_back({one.what, {i->value | mark}, one.wants_answer});
@@ -256,12 +284,17 @@ private:
         keys.back() = one.key;
         sent.has_keys = true;
       }
-      if (one.inner) {
+      if (one.has_asker()) {
         askers.resize(batch.items.size());
-        askers.back() = one.inner->by;
+        askers.back() = one.inner ? asker{one.inner->by.of, one.inner->by.count}
+                                  : asker{{one.caller_name, asker::of_caller}};
         sent.has_inner = true;
       }
-      space.add(one.what.size() + one.key.size() + (one.inner ? one.inner->by.of.name.size() : 0));
+      if (one.inner && one.inner->by.terms) {
+        terms.resize(batch.items.size());
+        terms.back() = one.inner->by.terms;
+      }
+      space.add(one.size());
       sent.requests.push_back(*i);
       sent.names.set(one.bucket);
     }
@@ -272,7 +305,11 @@ private:
         seen_ = 0;
       flights_.erase(own);
     };
-    if (const auto limit = batch.keep; own->has_inner)
+    if (const auto limit = batch.keep; !terms.empty())
+      sending_.submit(send_journaled{{{std::move(batch), std::move(keys)}, std::move(askers)},
+                                     std::move(terms)},
+                      limit, then);
+    else if (own->has_inner)
       sending_.submit(send_inner{{std::move(batch), std::move(keys)}, std::move(askers)}, limit,
                       then);
     else if (own->has_keys)
@@ -284,10 +321,15 @@ private:
   void on_sent(const std::vector<ticket>& sent, const send::reply& got) {
     obstacle_.clear();
     for (auto one : got.refused) {
-      if (one.body.text().starts_with(reused_key)) // no text here begins with a caller's data
+      if (detail::cause_of(one.body.text()) == detail::cause::key_reused)
         one.error = errc::sequence_reused;
-      if (const auto* own = judge(one); own && own->only_repeats && one.error == errc::rejected)
+      const auto* own = judge(one);
+      if (own && own->only_repeats && one.error == errc::rejected)
         refuse_for_load(one.request);
+      else if (own && !own->caller_name.empty() && one.error == errc::outcome_unknown)
+        end(ticket_of(one), // see `asker::of_caller`
+            fail(errc::version_not_in_use,
+                 std::string{"the name of a caller"} + detail::cause_text::needs_protocol));
       else
         end(one);
     }
@@ -308,14 +350,10 @@ private:
     return &found->second;
   }
 
-  /// An older cluster refuses a batch with keys, or with the requests of handlers. Its other
+  /// An older `mailboxes` refuses a batch with keys, or with the requests of handlers. Its other
   /// messages are sent again.
-  void on_failure(const flight& failed, failure why) {
+  void on_failure(const flight& failed, const failure& why) {
     const auto& sent = failed.requests;
-    if (failed.has_inner && why.code == errc::version_not_in_use)
-      why.detail = "the request of a handler needs version 5 of mailboxes: " + why.detail;
-    else if (failed.has_keys && why.code == errc::version_not_in_use)
-      why.detail = "an idempotency key needs version 3 of mailboxes: " + why.detail;
     if (contender::may_have_effect(why.code))
       return settle(sent, fail(errc::outcome_unknown, why.detail));
     const bool gives_up = is_final(why.code) && (why.code != errc::too_large || sent.size() == 1);
@@ -326,7 +364,7 @@ private:
       if (one == open_.end())
         continue;
       const auto& own = one->second;
-      if (gives_up && (failed.has_inner ? own.inner != nullptr : !failed.has_keys || own.has_key()))
+      if (gives_up && (failed.has_inner ? own.has_asker() : !failed.has_keys || own.has_key()))
         end(number, tl::unexpected{why});
       else
         unsent_.insert(number);
@@ -375,16 +413,18 @@ private:
 
   void end(const answer& got) {
     if (got.error == errc::none)
-      end(ticket_of(got), got.body);
-    else if (judge(got))
-      end(ticket_of(got), fail(got.error, std::string{got.body.text()}));
+      return end(ticket_of(got), got.body);
+    failure why{got.error, std::string{got.body.text()}};
+    understudy::detail::take_code(why);
+    if (judge(got))
+      end(ticket_of(got), tl::unexpected{std::move(why)});
   }
 
   void end(ticket number, expected<bytes> how) {
     const auto ended = open_.extract(number);
     if (!ended)
       return;
-    bytes_ -= ended.mapped().what.size() + ended.mapped().key.size();
+    bytes_ -= ended.mapped().size();
     awaited_ -= ended.mapped().is_awaited ? 1 : 0;
     unsent_.erase(number);
     windows_.end(ended.mapped().what.to, number, ended.mapped().is_awaited, now_);

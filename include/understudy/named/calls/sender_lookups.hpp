@@ -4,6 +4,7 @@
 /// \file
 /// Asks `mailboxes` for the facts with which a sender refuses a message clearly.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/named/calls/channel.hpp>
 #include <understudy/structures/mailboxes/pause_table.hpp>
@@ -25,8 +26,7 @@ public:
   explicit largest_lookup(mail::call_driver& driver) : driver_{driver} {}
 
   [[nodiscard]] static bool explains(const failure& why) {
-    return why.code == errc::overloaded
-           && why.detail.starts_with(understudy::detail::space_refusal::of_all);
+    return why.code == errc::overloaded && cause_of(why.detail) == cause::mailboxes_full;
   }
 
   /// Passes the refusal on. It waits for the query only if no recent reply exists.

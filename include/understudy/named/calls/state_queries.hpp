@@ -5,6 +5,7 @@
 /// Runs the queries of all callers on one stored state. It decodes the state once, and runs equal
 /// queries once.
 
+#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/letter_port.hpp>
@@ -55,9 +56,10 @@ private:
   [[nodiscard]] expected<tagged_reply> reply_to(const bytes& asked) const {
     if (!state_)
       return tl::unexpected{state_.error()};
-    return guarded([&] { return (*state_)(asked); }).map([](const bytes& body) {
-      return tagged_reply{body, digest_of(body.view())};
-    });
+    auto got = guarded([&] { return (*state_)(asked); });
+    if (!got)
+      understudy::detail::take_code(got.error());
+    return got.map([](const bytes& body) { return tagged_reply{body, digest_of(body.view())}; });
   }
 
   const std::optional<mail::payload>& stored_;

@@ -4,6 +4,7 @@
 /// \file
 /// Defines what a host knows about a name, and the lanes in which its messages wait.
 
+#include <understudy/named/host/phases.hpp>
 #include <understudy/named/host/slots.hpp>
 
 #include <array>
@@ -15,40 +16,6 @@
 #include <optional>
 
 namespace understudy::structures::detail {
-
-/// A base class that makes the phases visible. `using enum` in a class crashes g++ 12.
-struct name_phases {
-  enum name_phase : std::uint8_t {
-    // Each lane has a queue for these phases.
-    waiting, ///< for a place below `active_max`
-    suspect, ///< waits for other trials
-    ready,   ///< waits for a thread of CAF
-    blocked, ///< waits for a thread of its kind's pool
-
-    // These phases have no message.
-    idle,
-    resting, ///< always on
-    pausing, ///< always on, and without an actor
-    stopping,
-
-    // These phases wait for the cluster.
-    beginning, ///< for the reply to `begin`
-    begun,     ///< for the verdicts of other trials
-    claiming,
-    loading,
-    concluded, ///< for the next `finish`
-    finishing,
-
-    running,
-    backing_off, ///< after a failed attempt, in version 1 of `mailboxes`
-    withheld,    ///< outside of its lane, while its slot drains or its doubt lasts
-  };
-};
-
-using name_phase = name_phases::name_phase;
-
-inline constexpr std::size_t lane_phase_count = 4;
-inline constexpr std::size_t phase_count = 17;
 
 /// Time for which one round of handlers may occupy each thread of CAF.
 inline constexpr interval thread_slice = std::chrono::milliseconds{10};
@@ -105,9 +72,10 @@ struct active_name {
   mail::address name;
   host_slot* home = nullptr;
   name_phase in = name_phase::idle;
-  instant since = {};    ///< in the phase `backing_off`: its end
+  instant since = {};
   std::size_t asked = 0; ///< its position in the open call of its phase, from 1
   interval paused{0};    ///< time for which the process stood still during its running handler
+  std::uint64_t failed_drains = 0; ///< of its slot, at the start of its running handler
   bool is_always_on = false;
   bool is_paused = false;
   bool is_large = false; ///< the host has warned that its state nears the limit
@@ -116,11 +84,12 @@ struct active_name {
   bool is_new = false;    ///< the actor has concluded no message
   bool has_state = false; ///< the actor has loaded or committed a state
   mail::turn_number newest = {};
-  mail::message_number passed = {}; ///< this host has survived an attempt of that message
+
   std::optional<held_message> current = {};
   std::optional<held_message> next = {}; ///< can arrive before the reply to `finish`
   attempt_data attempt = {};
 
+  [[nodiscard]] bool is(name_phases::phase_set group) const { return group.has(in); }
   /// Returns true if no further handler of this name may begin here.
   [[nodiscard]] bool is_barred() const { return home->closes || is_paused; }
   [[nodiscard]] bool awaits_certainty() const {
@@ -129,7 +98,7 @@ struct active_name {
   /// Returns the first phase of the current message.
   [[nodiscard]] name_phase queue() const {
     const auto& work = current->work;
-    const bool needs_trial = work.is_lone_trial || (work.is_suspect && work.id != passed);
+    const bool needs_trial = work.is_lone_trial || work.is_suspect;
     return awaits_certainty() ? name_phase::withheld
            : needs_trial      ? name_phase::suspect
                               : name_phase::waiting;

@@ -76,7 +76,7 @@ private:
       reading_.reset();
     for (const auto& one : got.items) {
       next_.after = one.id;
-      if (one.reason.starts_with(mail::two_deaths) && reading_[mail::slot_of(one.to)])
+      if (is_second_death(cause_of(one.reason)) && reading_[mail::slot_of(one.to)])
         warn(one.id, one.to, one.reason);
     }
   }

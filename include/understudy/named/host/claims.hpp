@@ -11,8 +11,7 @@
 /// Invariants:
 ///
 /// - `allowance_ <= window_`. The allowance shrinks with the window at once, but grows only when
-/// the
-///   cluster has recorded the present window. So the cluster never has a lower one.
+///   the cluster has recorded the present window. So the cluster never has a lower one.
 /// - `confirmed_ <= revision_`. They are equal only if the cluster has the present placement and
 ///   window, and then `unlisted_` is empty.
 /// - `unlisted_` grows only at its end, and each growth raises `revision_`. One claim is open at a
@@ -32,7 +31,7 @@
 
 namespace understudy::structures::detail {
 
-class host_claims : name_phases {
+class host_claims : phase_rules {
 public:
   host_claims(host_context& in, name_table& names, name_lifecycle& life)
       : in_{in}, names_{names}, life_{life} {}
@@ -42,9 +41,7 @@ public:
   [[nodiscard]] std::size_t window() const { return window_; }
 
   /// Returns true if a message needs no claim behind at most `older` other messages.
-  [[nodiscard]] bool allows(std::size_t older) const {
-    return in_.format < 3 || older < allowance_;
-  }
+  [[nodiscard]] bool allows(std::size_t older) const { return older < allowance_; }
 
   /// Call it before the host takes any message of the new placement.
   void follow(std::uint64_t placement) {
@@ -57,10 +54,6 @@ public:
     UNDERSTUDY_ASSERT(allowance_ <= window_, "the allowance is within the window");
     UNDERSTUDY_ASSERT(confirmed_ < revision_ || (confirmed_ == revision_ && unlisted_.empty()),
                       "a confirmed revision has listed all messages that need it");
-    if (in_.format < 3)
-      return;
-    if (!std::exchange(has_begun_, true))
-      restate();
     if (calls_.is_free(now) && (confirmed_ != revision_ || names_.count(claiming) > 0))
       send();
   }
@@ -97,14 +90,11 @@ private:
   /// A new placement or a smaller allowance can exclude messages that were allowed. So the next
   /// claim lists each of them that has left its queue.
   void restate() {
-    if (in_.format < 3)
-      return;
     ++revision_;
     for (const auto one : names_.select([](const active_name&) { return true; })) {
       if (one->next)
         one->next->is_allowed = false;
-      if (one->current && std::exchange(one->current->is_allowed, false) && one->in != waiting
-          && one->in != suspect && one->in != withheld)
+      if (one->current && std::exchange(one->current->is_allowed, false) && !one->is(in_queue))
         unlisted_.push_back(one->current->work.of.turn);
     }
   }
@@ -165,7 +155,6 @@ private:
   std::uint64_t revision_ = 0;  ///< counts the changes of the placement and of the window
   std::uint64_t confirmed_ = 0; ///< the revision that the cluster has recorded
   std::vector<mail::turn_number> unlisted_; ///< have left their queues, and lost their allowance
-  bool has_begun_ = false;                  ///< the host has seen version 3
 };
 
 } // namespace understudy::structures::detail

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Enlists a host for the rules of version 5, and keeps a cut-off host from beginning handlers.
+/// Introduces a host for reports of its end, and keeps a cut-off host from beginning handlers.
 ///
 /// The leader ends the host of a silent node before its lease. That happens no sooner than
 /// `contact_limit` after a call of the host has reached the leader. So the host begins handlers
@@ -12,6 +12,7 @@
 #include <understudy/named/host/host_calls.hpp>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace understudy::structures::detail {
@@ -24,15 +25,16 @@ public:
 
   /// Returns false while another host may have taken over. `has_work` is true if a message waits.
   [[nodiscard]] bool step(bool has_work, instant now) {
-    if (in_.format < 5)
-      return true;
     if (const auto sent = in_.calls.newest_success(); sent < until_)
       until_ = std::max(until_, sent + in_.terms.contact_limit);
     const bool is_sure = !may_end_early() || now < until_;
     if (!calls_.is_free(now))
       return is_sure;
-    if (!is_enlisted_)
-      enlist(now);
+    if (introduced_on_ != in_.terms.origin.node)
+      announce(mail::introduce{in_.token, in_.terms.origin}, now,
+               [this, node = in_.terms.origin.node] { introduced_on_ = node; });
+    else if (in_.format == 5 && !is_enlisted_)
+      announce(mail::enlist{in_.token}, now, [this] { is_enlisted_ = true; });
     else if (!is_sure && has_work)
       ask(now);
     return is_sure;
@@ -44,21 +46,22 @@ private:
     return terms.origin.node && !terms.origin.keeps_lease && terms.contact_limit > interval{0};
   }
 
-  void enlist(instant sent) {
-    calls_.submit(mail::enlist{in_.token}, in_.terms.lease,
-                  [this, sent](const expected<bool>& got, instant now) {
-                    is_enlisted_ = got.has_value();
-                    if (got)
+  void announce(const auto& what, instant sent, auto on_success) {
+    calls_.submit(what, in_.terms.lease,
+                  [this, sent, on_success](const expected<bool>& got, instant now) {
+                    if (got) {
+                      on_success();
                       on_reply(*got, sent, now);
-                    else if (contender::is_final(got.error().code))
+                    } else if (contender::is_final(got.error().code)) {
                       in_.calls.lose(); // a restore has returned to an older version
+                    }
                   });
   }
 
   void ask(instant sent) {
     calls_.ask_leader(
-        mail::take_guarded{{mail::take{in_.token, {in_.placement}, 0}}}, in_.terms.lease / 2,
-        [this, sent](const expected<mail::take_guarded::reply>& got, instant now) {
+        host_protocol::take_from(in_.token, {in_.placement}, 0), in_.terms.lease / 2,
+        [this, sent](const expected<host_protocol::take::reply>& got, instant now) {
           if (got)
             on_reply(!got->has_ended, sent, now);
         },
@@ -80,7 +83,8 @@ private:
   mail::channel calls_{in_.calls};
   instant until_ = instant::min();
   interval reply_time_{0}; ///< of the newest reply
-  bool is_enlisted_ = false;
+  std::optional<member_id> introduced_on_;
+  bool is_enlisted_ = false; ///< only version 5 needs that
 };
 
 } // namespace understudy::structures::detail

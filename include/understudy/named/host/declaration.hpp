@@ -20,7 +20,7 @@ public:
   explicit host_declaration(host_context& in) : in_{in} {}
 
   void step(instant now) {
-    if (in_.format < 4 || in_.terms.types.empty() || !calls_.is_free(now))
+    if (in_.taken == log_index{} || in_.terms.types.empty() || !calls_.is_free(now))
       return;
     if (version_ != in_.version)
       begin();
@@ -44,8 +44,11 @@ private:
     declares_at_ = instant::min();
     own_ = {in_.token, version_, {}, in_.terms.types.front().types.overrides};
     for (const auto& one : in_.terms.types)
-      if (one.since <= version_)
+      if (one.since <= version_) {
         own_.kinds[one.name] = one.types.record_in(version_);
+        if (one.has_fixed_initial())
+          own_.kinds[one.initial_row()] = one.initial_in(version_);
+      }
   }
 
   void declare(instant now) {
@@ -96,10 +99,12 @@ private:
     phase_ = phase::compared;
     for (const auto& one : in_.terms.types) {
       const auto doubt = one.check(recorded);
-      if (!doubt)
+      if (!doubt || !one.check_initial(recorded))
         return in_.calls.lose();
       if (!doubt->empty())
         in_.driver.warn(*doubt);
+      if (const auto clocks = one.check_clocks(recorded).value_or(""); !clocks.empty())
+        in_.driver.warn(clocks);
       if (one.since <= version_ && version_ < in_.terms.version)
         for (const auto& line : one.types.marked_keys(version_))
           in_.driver.warn(line);

@@ -4,6 +4,7 @@
 /// \file
 /// Decides for one kind which results are failed attempts, and when their messages run again.
 
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
 
 #include <algorithm>
@@ -65,22 +66,10 @@ struct failure_policy {
   std::vector<interval> pauses = {};
   bool retries_errors = false;
 
-  /// Prepares the result of an actor for the version `format` of `mailboxes`.
-  void complete(mail::timed_result& what, const mail::timed_work& of, std::uint32_t format) const {
-    if (format < 2 && (!what.timers.empty() || what.again.is_deferral)) {
-      const std::string feature = what.again.is_deferral ? "retry_later" : "a timer";
-      what = {{what.of, mail::ending::too_large, bytes{feature + " needs version 2 of mailboxes"}}};
-    }
-    if (format < 3 && !what.command.empty())
-      what = {{what.of, mail::ending::too_large, bytes{"submit needs version 3 of mailboxes"}}};
-    if (format < 4 && understudy::detail::command_group::is_group(what.command))
-      what = {{what.of, mail::ending::too_large,
-               bytes{"a second submit needs version 4 of mailboxes"}}};
-    if (format < 5 && std::ranges::any_of(what.timers, &mail::timer_change::is_period))
-      what = {{what.of, mail::ending::too_large,
-               bytes{"a periodic timer needs version 5 of mailboxes"}}};
+  /// Prepares the result of an actor for `mailboxes`.
+  void complete(mail::timed_result& what, const mail::timed_work& of) const {
     if (what.how != mail::ending::handled)
-      what.reply = what.reply.part(0, mail::reason_bytes_max);
+      what.reply = bytes{understudy::detail::cut_text(what.reply.text(), mail::reason_bytes_max)};
     if (retries_errors && is_unheard_error(what, of))
       what.how = mail::ending::crashed;
     if (is_failure(what))

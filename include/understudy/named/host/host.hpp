@@ -12,10 +12,8 @@
 /// A message passes the host's parts in this order: intake, trials or claims, scheduler, results.
 
 #include <understudy/core/node_event.hpp>
-#include <understudy/core/random.hpp>
 #include <understudy/named/host/contact.hpp>
 #include <understudy/named/host/declaration.hpp>
-#include <understudy/named/host/end_reporter.hpp>
 #include <understudy/named/host/intake.hpp>
 #include <understudy/named/host/results.hpp>
 #include <understudy/named/host/scheduler.hpp>
@@ -72,10 +70,11 @@ public:
   void on_probe(instant now) { scheduler_.on_probe(now); }
 
   /// Takes the events of the host's node.
-  void on_event(const node_event& what, instant now) {
+  void on_event(const node_event& what) {
     if (what.what == node_event::kind::machine_failed)
       in_.calls.on_machine_stopped();
-    ends_.on_event(what, in_.calls.index(), now);
+    if (what.what == node_event::kind::entered) // under a new id, after an eviction
+      in_.terms.origin.node = what.who;
   }
 
   /// Replaces `step` for a driver whose clock continues while its process stands still.
@@ -93,26 +92,20 @@ public:
     const auto lease_wake = follow_lease(now);
     const auto update_wake = update_.step(now);
     life_.step(now);
-    if (life_.lacks_threads())
-      give_up(detail::unfitness::lacks_threads, now);
-    if (intake_.is_stalled(held_since_))
-      give_up(detail::unfitness::node_stalls, now);
-    if (intake_.lags())
-      give_up(detail::unfitness::node_lags, now);
-    look_at_clog(now);
+    check_fitness(now);
     slots_.close_surplus(now);
     if (slots_.must_vacate(now))
       life_.vacate(now);
     if (slots_.has_resumed())
       names_.release_withheld(now);
-    if (in_.format >= 2)
-      ends_.step(now);
     declaration_.step(now);
     results_.step(now);
     in_.may_begin = contact_.step(has_unbegun_work(), now) && in_.is_held;
-    trials_.step(ends_.is_introduced() ? trials_max : 1, now);
-    if (update_.is_current())
+    if (update_.is_current()) {
+      trials_.release(now);
       scheduler_.step(now);
+      trials_.step(now);
+    }
     claims_.step(now);
     slots_.hand_over(now);
     if (update_.is_current()) // further work would need a further check
@@ -120,17 +113,13 @@ public:
     has_ended() ? aside_.flush() : aside_.step(now);
     return std::min({lease_wake, contact_.wake_time(now), aside_.wake_time(now), update_wake,
                      in_.remarks.step(now), life_.wake_time(), slots_.wake_time(now),
-                     ends_.wake_time(now), results_.wake_time(now), trials_.wake_time(now),
-                     scheduler_.wake_time(now), claims_.wake_time(now), intake_.wake_time(now),
-                     declaration_.wake_time(now)});
+                     results_.wake_time(now), trials_.wake_time(now), scheduler_.wake_time(now),
+                     claims_.wake_time(now), intake_.wake_time(now), declaration_.wake_time(now)});
   }
 
 private:
   /// Time after which the host looks at a lapsed lease again.
   static constexpr interval lapse_poll = std::chrono::milliseconds{20};
-  /// Time for abandoned handlers to follow their stop tokens, and the most that a host adds to it.
-  static constexpr interval clog_limit = std::chrono::seconds{2};
-  static constexpr interval clog_spread = std::chrono::seconds{2};
 
   [[nodiscard]] std::optional<detail::name_place> find(const address& name,
                                                        generation actor) const {
@@ -139,10 +128,9 @@ private:
   }
 
   [[nodiscard]] bool has_unbegun_work() const {
-    using phase = detail::name_phase;
-    return names_.count_except({phase::idle, phase::resting, phase::pausing, phase::stopping,
-                                phase::concluded, phase::finishing, phase::running,
-                                phase::withheld})
+    using phases = detail::phase_rules;
+    return names_.count_except(phases::at_rest | phases::in_actor | phases::with_result
+                               | phases::phase_set{phases::withheld})
            > 0;
   }
 
@@ -164,27 +152,23 @@ private:
     return in_.terms.always_on.empty() ? instant::max() : end_of_wait(now, left);
   }
 
-  /// The last host stays, because it still serves the other kinds. Hosts whose calls hang at the
-  /// same time wait for different times, so that they do not all leave.
-  void look_at_clog(instant now) {
-    auto& clog = scheduler_.clogged();
-    const auto spread = random_source{in_.token.value}.between({}, clog_spread);
-    if (!clog || slots_.leaves() || now < clog->since + clog_limit + spread)
-      return;
-    const bool leaves = in_.other_hosts > 0;
-    if (!std::exchange(clog->is_logged, true) || leaves)
-      in_.driver.warn("all threads of the kind " + clog->kind
-                      + " are in handlers that have exceeded their limit, so "
-                      + (leaves ? "all names move until one returns" : "its messages wait")
-                      + ": give their calls a timeout, or follow stop_token");
-    if (leaves)
-      give_up(detail::unfitness::pool_clogged, now);
-  }
-
-  void give_up(detail::unfitness why, instant now) {
+  void check_fitness(instant now) {
     if (slots_.leaves())
       return;
-    in_.driver.on_unfit(why);
+    auto& clog = scheduler_.clogged();
+    const bool is_clogged
+        = clog && now >= clog->since + detail::host_fitness::clog_limit(in_.token.value);
+    const auto why
+        = detail::host_fitness::verdict_on({life_.lacks_threads(), intake_.is_stalled(held_since_),
+                                            intake_.lags(), is_clogged, in_.other_hosts > 0});
+    if (is_clogged && (!std::exchange(clog->is_logged, true) || why))
+      in_.driver.warn("all threads of the kind " + clog->kind
+                      + " are in handlers that have exceeded their limit, so "
+                      + (why ? "all names move until one returns" : "its messages wait")
+                      + ": give their calls a timeout, or follow stop_token");
+    if (!why)
+      return;
+    in_.driver.on_unfit(*why);
     stop(now);
   }
 
@@ -201,7 +185,6 @@ private:
   detail::host_results results_{in_, names_, life_, aside_};
   detail::host_declaration declaration_{in_};
   detail::host_update update_{in_};
-  detail::end_reporter ends_{in_.calls, {in_.token, in_.terms.origin}};
   detail::pause_watch pauses_{std::clamp<interval>(
       in_.terms.handle_limit / 20, std::chrono::milliseconds{10}, std::chrono::milliseconds{500})};
   std::optional<std::uint64_t> lapses_;

@@ -108,14 +108,14 @@ struct host_context {
   mail::host_terms terms;
   host_calls calls{driver, static_cast<bool>(terms.origin.node)};
   std::uint32_t version = 1;     ///< of the kinds
-  std::uint32_t format = 1;      ///< the version of `mailboxes`
-  std::uint64_t other_hosts = 0; ///< that take slots. 0 if the node lacks `take_full`
+  std::uint32_t format = 0;      ///< of `mailboxes`; unknown before the first work
+  std::uint64_t other_hosts = 0; ///< that take slots
   log_index known = {};          ///< of the newest work or verdict, which each later query must see
   log_index taken = {};          ///< of the newest work
   std::uint64_t placement = 0;   ///< changes when a host joins or leaves
   bool is_held = true;           ///< false while the lease has lapsed
   bool may_begin = true;         ///< the lease is held, and no silence can have ended it
-  std::uint64_t state_bytes_max = UINT64_MAX; ///< unknown if the node lacks `take_guarded`
+  std::uint64_t state_bytes_max = UINT64_MAX; ///< unknown before the first work
   work_reads reads = {};
   host_remarks remarks{driver};
   kind_census census = {};

@@ -6,6 +6,8 @@
 
 #include <understudy/named/calls/channel.hpp>
 #include <understudy/named/host/failure_policy.hpp>
+#include <understudy/named/host/fitness.hpp>
+#include <understudy/named/host/protocol.hpp>
 #include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <bitset>
@@ -34,20 +36,12 @@ struct handler_times {
 enum class handler_step : std::uint8_t {
   returned,     ///< with a promise, or in a trial
   needs_thread, ///< the handler is marked as blocking
+  waits,        ///< a trial has sent a request
 };
 
 struct lease_state {
   interval left{0};         ///< 0: the lease has lapsed
   std::uint64_t lapses = 0; ///< changes whenever a lapse ends
-};
-
-/// The reason why a process cannot serve names.
-enum class unfitness : std::uint8_t {
-  lacks_threads,
-  node_stalls,
-  machine_stopped,
-  pool_clogged,
-  node_lags
 };
 
 } // namespace understudy::structures::detail

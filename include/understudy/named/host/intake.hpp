@@ -17,7 +17,6 @@
 #include <understudy/named/host/aside_log.hpp>
 #include <understudy/named/host/claims.hpp>
 #include <understudy/named/host/lag.hpp>
-#include <understudy/named/host/work_query.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>
@@ -31,7 +30,7 @@
 
 namespace understudy::structures::detail {
 
-class host_intake : name_phases {
+class host_intake : phase_rules {
 public:
   host_intake(host_context& in, host_slots& slots, name_table& names, name_lifecycle& life,
               host_claims& claims, aside_log& aside)
@@ -51,9 +50,9 @@ public:
       return;
     lag_.step(now);
     if (newest_.is_free(now))
-      read_newest(now);
+      read_newest();
     if (!gaps_.empty() && seen_.placement != outdated_placement_ && skipped_.is_free(now))
-      read_skipped(now);
+      read_skipped();
   }
 
   [[nodiscard]] instant wake_time(instant now) const {
@@ -61,7 +60,7 @@ public:
   }
 
 private:
-  using work_reply = work_query::reply;
+  using work_reply = host_protocol::take::reply;
 
   /// Minimum time without an entry after which a node counts as stalled.
   static constexpr interval stall_min = std::chrono::seconds{3};
@@ -75,22 +74,39 @@ private:
     return lane.queues[waiting].size() + lane.queues[suspect].size();
   }
 
+  /// Moves the marks of a reply from its lists into their messages.
+  static void mark_work(work_reply& got) {
+    const auto mark = [&](std::vector<mail::turn_number>& turns, bool mail::timed_work::* flag) {
+      if (turns.empty())
+        return;
+      std::ranges::sort(turns);
+      for (auto* list : {&got.first, &got.pressed})
+        for (auto& one : *list)
+          one.*flag = std::ranges::binary_search(turns, one.of.turn);
+    };
+    mark(got.reloads, &mail::timed_work::is_replaced);
+    mark(got.lone_trials, &mail::timed_work::is_lone_trial);
+    got.replaced_through &= ~work_reply::callers_follow;
+    for (auto* list : {&got.first, &got.pressed})
+      for (auto& one : *list)
+        if (const auto found = got.callers.find(one.of.turn); found != got.callers.end())
+          one.caller = found->second;
+  }
+
   // -- the first reader ---------------------------------------------------------------------------
 
-  void read_newest(instant now) {
-    const auto send = [this]<class Q>(const Q& query, auto then) {
-      newest_.poll<Q>(encode_query<mailboxes>(query), [then](auto got, log_index, instant time) {
-        return then(std::move(got), time);
-      });
-    };
-    query_.ask({{mail::take{in_.token, seen_, newest_page}}, replaced_through_}, now, send,
-               [this](expected<work_reply> got, instant time) {
-                 in_.reads.on_result(got ? errc::none : got.error().code, time);
-                 return got && on_newest(*got, time);
-               });
+  void read_newest() {
+    auto what = host_protocol::take_from(in_.token, seen_, newest_page);
+    what.replaced_through = replaced_through_;
+    newest_.poll<host_protocol::take>(
+        encode_query<mailboxes>(what), [this](expected<work_reply> got, log_index, instant time) {
+          in_.reads.on_result(got ? errc::none : got.error().code, time);
+          return got && on_newest(*got, time);
+        });
   }
 
   bool on_newest(work_reply& got, instant now) {
+    mark_work(got);
     lag_.on_poll(newest_.index(), now);
     seen_ = got.seen;
     in_.version = std::max(in_.version, got.version); // the reply to a raise can come first
@@ -166,7 +182,7 @@ private:
   [[nodiscard]] std::size_t count_older() const {
     if (!gaps_.empty() || slots_.is_closing())
       return SIZE_MAX;
-    return ignored_ + names_.count_except({idle, resting, pausing});
+    return ignored_ + names_.count_except(at_rest);
   }
 
   void skip(mail_lane& lane, mail::turn_number turn) {
@@ -180,28 +196,27 @@ private:
 
   // -- the second reader --------------------------------------------------------------------------
 
-  void read_skipped(instant now) {
+  void read_skipped() {
     const auto found = std::ranges::find_if(
         gaps_, [this](const auto* one) { return queued_in(*one) <= in_.terms.queued_max / 2; });
     if (found == gaps_.end())
       return;
     auto& lane = **found;
     std::rotate(found, found + 1, gaps_.end());
-    const auto send = [this](const auto& query, auto then) {
-      skipped_.ask(query, in_.known, in_.terms.lease, std::move(then));
-    };
-    query_.ask({{mail::take{in_.token, {seen_.placement, lane.skipped->after}}}}, now, send,
-               [this, &lane, placement = seen_.placement,
-                through = lane.skipped->through](expected<work_reply> got, instant time) {
-                 if (got && !got->slots.empty())
-                   outdated_placement_ = placement;
-                 else if (got && placement == seen_.placement)
-                   on_skipped(lane, *got, through, time);
-               });
+    skipped_.ask(host_protocol::take_from(in_.token, {seen_.placement, lane.skipped->after}),
+                 in_.known, in_.terms.lease,
+                 [this, &lane, placement = seen_.placement,
+                  through = lane.skipped->through](expected<work_reply> got, instant time) {
+                   if (got && !got->slots.empty())
+                     outdated_placement_ = placement;
+                   else if (got && placement == seen_.placement)
+                     on_skipped(lane, *got, through, time);
+                 });
   }
 
   /// The reply has seen all entries with a turn up to `through`.
   void on_skipped(mail_lane& lane, work_reply& got, mail::turn_number through, instant now) {
+    mark_work(got);
     in_.known = std::max(in_.known, skipped_.index());
     UNDERSTUDY_ASSERT(lane.skipped, "only the second reader or a new placement closes a gap");
     auto& gap = *lane.skipped;
@@ -250,6 +265,8 @@ private:
     if (of.turn <= one->newest)
       return;
     one->newest = of.turn;
+    what.work.format = in_.format;
+    what.work.read_at = in_.known;
     life_.offer(one, std::move(what), now);
   }
 
@@ -259,7 +276,6 @@ private:
   name_lifecycle& life_;
   host_claims& claims_;
   aside_log& aside_;
-  work_query query_{in_};
   host_lag lag_{in_};
   understudy::detail::log_follower newest_{in_.calls,
                                            {.probe = encode_query<mailboxes>(mail::read_states{}),

@@ -37,7 +37,7 @@ public:
     if (in_.other_hosts == 0 || !leader_.is_free(now) || !std::exchange(lags_, false))
       return;
     leader_.ask_leader(
-        mail::take_full{mail::take{in_.token, {}, 1}}, in_.terms.lease,
+        host_protocol::take_from(in_.token, {}, 0), in_.terms.lease,
         [this](const auto& got, instant) { must_leave_ = got && got->other_hosts > 0; },
         understudy::detail::only_at_leader);
   }

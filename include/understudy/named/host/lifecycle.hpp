@@ -5,7 +5,7 @@
 /// Moves the names of a host between their phases, and starts and ends their actors.
 ///
 /// Invariants: a name has at most one actor, and that actor has at most one message. An attempt
-/// concludes once. `trials_.open` is the number of names whose attempt `is_on_trial`.
+/// concludes once. `trials_.all` has the names whose attempt `is_on_trial`.
 
 #include <understudy/named/host/name_table.hpp>
 #include <understudy/named/host/update.hpp>
@@ -18,20 +18,20 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy::structures::detail {
 
-class name_lifecycle : name_phases {
+class name_lifecycle : phase_rules {
 public:
-  struct trial_count {
-    std::size_t open = 0;
-    const active_name* newest = nullptr; ///< until its handler has returned
-    const active_name* lone = nullptr;   ///< until its verdict. It is then the only open trial
+  struct open_trials {
+    std::vector<const active_name*> all = {}; ///< until their verdicts
+    const active_name* newest = nullptr;      ///< until its handler has returned
   };
 
   name_lifecycle(host_context& in, name_table& names) : in_{in}, names_{names} {}
 
-  [[nodiscard]] const trial_count& trials() const { return trials_; }
+  [[nodiscard]] const open_trials& trials() const { return trials_; }
   /// Returns true if a new actor has waited `handle_limit` for a thread, and no handler progressed.
   [[nodiscard]] bool lacks_threads() const { return lacks_threads_; }
 
@@ -40,9 +40,7 @@ public:
   /// Takes a newer first message of a name.
   void offer(name_place one, held_message what, instant now) {
     one->next = std::move(what);
-    const auto in = one->in;
-    if (in == idle || in == resting || in == pausing || in == waiting || in == suspect
-        || in == withheld)
+    if (one->is(at_rest | in_queue))
       proceed(one, now);
   }
 
@@ -77,7 +75,7 @@ public:
     UNDERSTUDY_ASSERT(what.of.turn == work.of.turn, "a result belongs to the current message");
     if (const auto why = awaited_update(in_, what, work); !why.empty())
       return defer(one, why, now);
-    one->current->lane->policy->complete(what, work, in_.format);
+    one->current->lane->policy->complete(what, work);
     if (is_failure(what) || is_unheard_error(what, work))
       warn_of(*one, "has failed: " + std::string{what.reply.text()});
     if (what.state)
@@ -100,27 +98,23 @@ public:
   }
 
   /// Discards the actor and its attempt if its handler has seen a doubt. The result counts no
-  /// failure, and ends the trial, which must not delay the other names.
+  /// failure. It ends the trial, which must not delay the other names, but does not pass it.
   bool defer_for_doubt(name_place one, instant now) {
     if (!one->actor->has_doubted())
       return false;
     if (one->home->is_doubted)
       one->home->doubters.insert(one->name);
     one->actor = nullptr;
-    conclude(one, {{one->current->work.of, mail::ending::crashed}, {}, {.is_deferral = true}}, now);
+    conclude(one,
+             {{one->current->work.of, mail::ending::crashed}, {}, mail::retry_terms::cut_short()},
+             now);
     return true;
-  }
-
-  /// Version 1 of `mailboxes` stores no pause, so the host keeps it.
-  void back_off(name_place one, instant now) {
-    end_trial(*one);
-    names_.move(one, backing_off, now + one->attempt.result.again.pause);
   }
 
   void begin_trial(name_place one, instant now) {
     UNDERSTUDY_ASSERT(!one->attempt.is_on_trial && !trials_.newest, "one trial begins at a time");
     one->attempt.is_on_trial = true;
-    trials_ = {trials_.open + 1, &*one, one->current->work.is_lone_trial ? &*one : nullptr};
+    trials_.all.push_back(trials_.newest = &*one);
     names_.move(one, beginning, now);
   }
 
@@ -168,16 +162,18 @@ public:
       conclude(one, std::move(what), now);
   }
 
-  /// Kills the actor. An open message that has begun counts a failed attempt.
-  void discard(name_place one, const std::string& reason, instant now) {
+  /// Kills the actor. An open message that has begun counts a failed attempt, unless `again` is a
+  /// deferral.
+  void discard(name_place one, const std::string& reason, instant now,
+               const mail::retry_terms& again = {}) {
     if (one->in == resting || one->in == idle)
       in_.driver.warn(one->name + " has ended: " + reason);
-    if ((one->in != running && one->in != blocked) || !measure(*one, now))
+    if (!one->is(with_handler) || !measure(*one, now))
       return interrupt(one, now);
     if (defer_for_doubt(one, now))
       return;
     one->actor = nullptr;
-    conclude(one, {{one->current->work.of, mail::ending::crashed, bytes{reason}}}, now);
+    conclude(one, {{one->current->work.of, mail::ending::crashed, bytes{reason}}, {}, again}, now);
   }
 
   /// Kills the actor, and counts no attempt.
@@ -185,7 +181,7 @@ public:
     if (one->in == running && measure(*one, now))
       record(*one, attempt_outcome::discarded, now);
     one->actor = nullptr;
-    if (one->in == running || one->in == blocked || one->in == ready)
+    if (one->is(with_handler) || one->in == ready)
       prepare(one, now);
     else if (one->in == resting || one->in == stopping)
       proceed(one, now);
@@ -207,7 +203,7 @@ public:
       } else if (!was_paused && one->is_paused) {
         if (in == blocked || (in == running && !one->actor->times(now).began))
           interrupt(one, now);
-        else if (in != running && in != stopping && in != concluded && in != finishing)
+        else if (!one->is(in_actor | with_result))
           proceed(one, now);
       }
     }
@@ -218,7 +214,7 @@ public:
   void reload(name_place one, instant now) {
     if (one->in == loading)
       names_.move(one, loading, now);
-    else if (one->in == resting || one->in == concluded || one->in == finishing)
+    else if (one->in == resting || one->is(with_result))
       interrupt(one, now);
   }
 
@@ -228,13 +224,12 @@ public:
   /// They may be waiting for a name that is served again only after its move.
   void vacate(instant now) {
     for (const auto one : names_.select([](const active_name& of) { return of.home->closes; })) {
-      const auto in = one->in;
-      const bool is_busy = in == running || in == stopping;
-      if (is_busy && one->home->vacate_by <= now)
+      const bool is_overdue = one->is(in_actor) && one->home->vacate_by <= now;
+      if (is_overdue)
         in_.driver.warn(one->name + " is killed after stop_limit, because it moves");
-      if (in == blocked || (is_busy && one->home->vacate_by <= now))
+      if (one->in == blocked || is_overdue)
         interrupt(one, now);
-      else if (!is_busy && in != concluded && in != finishing)
+      else if (!one->is(in_actor | with_result))
         proceed(one, now);
     }
   }
@@ -245,10 +240,8 @@ public:
       names_.each_overdue(in, limit, now, act);
     };
     while (names_.count(idle) > 0
-           && names_.count_except({stopping, waiting, suspect, backing_off, withheld})
-                  > terms.active_max)
+           && names_.count_except(in_queue | phase_set{stopping}) > terms.active_max)
       retire(names_.list(idle).begin(), now);
-    each_overdue(backing_off, {}, [&](name_place one) { proceed(one, now); });
     each_overdue(idle, terms.idle_limit, [&](name_place one) { retire(one, now); });
     each_overdue(running, terms.handle_limit, [&](name_place one) { on_overdue(one, now); });
     each_overdue(stopping, terms.handle_limit, [&](name_place one) { interrupt(one, now); });
@@ -268,10 +261,9 @@ public:
 
   [[nodiscard]] instant wake_time() const {
     const auto& terms = in_.terms;
-    return std::min({names_.end_of(backing_off, {}), names_.end_of(idle, terms.idle_limit),
-                     names_.end_of(running, terms.handle_limit),
-                     names_.end_of(stopping, terms.handle_limit),
-                     names_.end_of(pausing, restart_pause)});
+    return std::min(
+        {names_.end_of(idle, terms.idle_limit), names_.end_of(running, terms.handle_limit),
+         names_.end_of(stopping, terms.handle_limit), names_.end_of(pausing, restart_pause)});
   }
 
 private:
@@ -294,10 +286,8 @@ private:
   void end_trial(active_name& one) {
     if (trials_.newest == &one)
       trials_.newest = nullptr;
-    if (trials_.lone == &one)
-      trials_.lone = nullptr;
     if (std::exchange(one.attempt.is_on_trial, false))
-      --trials_.open;
+      std::erase(trials_.all, &one);
   }
 
   void look_at_size(active_name& one, const mail::payload& state) {
@@ -335,15 +325,17 @@ private:
       return names_.postpone(one, *began + one->paused);
     lacks_threads_ = lacks_threads_ || (!began && one->is_new && progress_at_ + limit <= now);
     const auto awaited = one->actor->awaited();
+    // The target has its own limit, and `mailboxes` finds the names that wait for each other.
+    const bool is_waiting = !awaited.empty() && one->current->work.format >= 6;
     discard(one,
             "it has exceeded handle_limit"
                 + (awaited.empty() ? "" : " while it waited for " + awaited),
-            now);
+            now, is_waiting ? mail::retry_terms::cut_short() : mail::retry_terms{});
   }
 
   host_context& in_;
   name_table& names_;
-  trial_count trials_;
+  open_trials trials_;
   generation last_actor_ = {};
   instant progress_at_ = instant::min();
   bool lacks_threads_ = false;

@@ -13,7 +13,6 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <initializer_list>
 #include <iterator>
 #include <list>
 #include <map>
@@ -26,15 +25,15 @@
 
 namespace understudy::structures::detail {
 
-class name_table : name_phases {
+class name_table : phase_rules {
 public:
   [[nodiscard]] bool empty() const { return by_name_.empty(); }
   [[nodiscard]] std::size_t count(name_phase in) const { return counts_[in]; }
 
-  [[nodiscard]] std::size_t count_except(std::initializer_list<name_phase> left_out) const {
+  [[nodiscard]] std::size_t count_except(phase_set left_out) const {
     auto rest = by_name_.size();
-    for (const auto in : left_out)
-      rest -= count(in);
+    for (std::uint8_t in = 0; in < phase_count; ++in)
+      rest -= left_out.has(name_phase{in}) ? counts_[in] : 0;
     return rest;
   }
 
@@ -78,13 +77,15 @@ public:
 
   /// `one->current` may change only while the name is idle.
   void move(name_place one, name_phase to, instant since) {
+    UNDERSTUDY_ASSERT(one->is(sources_of(to)), "a name takes its phases in a legal order");
     UNDERSTUDY_ASSERT(one->current || !needs_message(to), "this phase belongs to a message");
-    UNDERSTUDY_ASSERT(one->actor || (to != running && to != blocked), "a handler needs an actor");
+    UNDERSTUDY_ASSERT(one->actor || !with_handler.has(to), "a handler needs an actor");
     auto& from = list_of(*one);
-    if (one->in == backing_off)
-      backoffs_.erase({one->since, one->name});
     if (one->in == running)
       refund(*one);
+    if (std::exchange(one->failed_drains, one->home->failed_drains) != one->home->failed_drains
+        && one->in == running)
+      --one->home->long_handlers;
     tally(*one, SIZE_MAX);
     one->in = to;
     one->since = since;
@@ -92,8 +93,6 @@ public:
     one->paused = {};
     tally(*one, 1);
     list_of(*one).splice(list_of(*one).end(), from, one);
-    if (to == backing_off)
-      backoffs_.emplace(since, one->name);
     give_turns(*one);
   }
 
@@ -126,13 +125,13 @@ public:
   [[nodiscard]] instant end_of(name_phase in, interval limit) const {
     if (count(in) == 0)
       return instant::max();
-    return (in == backing_off ? backoffs_.begin()->first : lists_[in].front().since) + limit;
+    return lists_[in].front().since + limit;
   }
 
   /// `act` must move, postpone or remove its name.
   template <class Act> void each_overdue(name_phase in, interval limit, instant now, Act act) {
     while (end_of(in, limit) <= now)
-      act(in == backing_off ? by_name_.at(backoffs_.begin()->second) : list(in).begin());
+      act(list(in).begin());
   }
 
   /// Lets the time of a name in its phase count from a later instant.
@@ -222,11 +221,6 @@ private:
   /// Further types of a kind share their lanes.
   static constexpr std::size_t types_max = 63;
 
-  /// A name that is always on loads its state without a message.
-  [[nodiscard]] static bool needs_message(name_phase in) {
-    return in != idle && in != resting && in != pausing && in != stopping && in != loading;
-  }
-
   void give_turns(const active_name& one) {
     const auto in = one.in;
     if (in < lane_phase_count && !std::exchange(one.current->lane->takes_turns[in], true))
@@ -244,13 +238,12 @@ private:
     counts_[in] += step;
     if (in == running)
       one.home->handlers += step;
-    if (!one.current || in == idle || in == waiting || in == suspect || in == backing_off
-        || in == withheld)
+    if (!one.current || in == idle || one.is(in_queue))
       return;
     one.current->lane->served += step;
     if (in == running)
       one.current->lane->running += step;
-    if (in == claiming || in == loading || in == ready || in == blocked)
+    if (one.is(prepared))
       one.current->lane->prepared += step;
     const auto& lane = *one.current->lane;
     UNDERSTUDY_ASSERT(lane.running + lane.prepared <= lane.served && lane.served <= by_name_.size(),
@@ -263,7 +256,6 @@ private:
   std::array<std::vector<mail_lane*>, lane_phase_count> turns_;
   std::array<std::size_t, phase_count> counts_ = {};
   std::unordered_map<std::string_view, name_place> by_name_;
-  std::set<std::pair<instant, mail::address>> backoffs_;
   std::uint64_t round_ = 1;
 };
 

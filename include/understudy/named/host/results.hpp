@@ -12,14 +12,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace understudy::structures::detail {
 
 /// Only the reply to a batch moves its names.
-class host_results : name_phases {
+class host_results : phase_rules {
 public:
   host_results(host_context& in, name_table& names, name_lifecycle& life, aside_log& aside)
       : in_{in}, names_{names}, life_{life}, aside_{aside} {}
@@ -38,14 +37,12 @@ public:
 private:
   struct batch {
     std::vector<name_place> names = {};
-    std::uint32_t format = 1; ///< was in use when the batch was sent
-    bool is_timed = false;
     bool submits = false;
     bool is_lone = false;
   };
 
   [[nodiscard]] batch take_batch(instant now) {
-    batch taken{.format = in_.format};
+    batch taken;
     auto space = batches_.space();
     auto& all = names_.list(concluded);
     for (auto next = all.begin(); next != all.end();) {
@@ -70,57 +67,38 @@ private:
     UNDERSTUDY_ASSERT(one != all.end(), "`lone_` counts only results that go alone");
     --lone_;
     one->attempt.goes_alone = false;
-    batch taken{.format = in_.format, .is_lone = true};
+    batch taken{.is_lone = true};
     add(one, taken, now);
     return taken;
   }
 
   void add(name_place one, batch& to, instant now) {
     const auto& what = one->attempt.result;
-    to.is_timed = to.is_timed || !what.timers.empty() || what.how == mail::ending::crashed;
     to.submits = to.submits || !what.command.empty();
     to.names.push_back(one);
     names_.move(one, finishing, now);
   }
 
-  /// Uses the oldest command that suffices, because the watchers of all releases can read `finish`.
   void send(batch sent) {
-    if (sent.submits)
-      submit<mail::finish_submitting>(std::move(sent));
-    else if (sent.is_timed && sent.format >= 2)
-      submit<mail::finish_timed>(std::move(sent));
-    else
-      submit<mail::finish>(std::move(sent));
-  }
-
-  template <class Command> void submit(batch sent) {
-    Command all;
+    host_protocol::finish all;
     all.results.reserve(sent.names.size());
-    for (const auto one : sent.names) {
-      if constexpr (std::is_same_v<Command, mail::finish_submitting>)
-        all.results.push_back({one->attempt.result});
-      else
-        all.results.push_back(one->attempt.result);
-    }
-    using reply = typename Command::reply;
+    for (const auto one : sent.names)
+      all.results.push_back({one->attempt.result});
     auto& calls = sent.is_lone ? singles_ : batches_;
     calls.submit(all, in_.terms.lease,
-                 [this, sent = std::move(sent)](const expected<reply>& got, instant now) {
+                 [this, sent = std::move(sent)](const auto& got, instant now) {
                    got ? on_reply(sent, *got, now) : on_failure(sent, got.error(), now);
                  });
   }
 
-  template <class Reply> void on_reply(const batch& sent, const Reply& got, instant now) {
+  void on_reply(const batch& sent, const host_protocol::finish::reply& got, instant now) {
     in_.known = std::max({in_.known, batches_.index(), singles_.index()});
     for (std::size_t i = 0; i < sent.names.size(); ++i) {
       UNDERSTUDY_ASSERT(sent.names[i]->in == finishing, "only its reply moves a name of a batch");
-      if constexpr (requires { got.refusals; }) {
-        if (const auto& reason = got.refusals.at(i)) {
-          fail_command(sent.names[i], {errc::rejected, *reason}, now);
-          continue;
-        }
-      }
-      on_verdict(sent.names[i], got.verdicts.at(i), sent.format, now);
+      if (const auto& reason = got.refusals.at(i))
+        fail_command(sent.names[i], {errc::rejected, *reason}, now);
+      else
+        on_verdict(sent.names[i], got.verdicts.at(i), now);
     }
   }
 
@@ -128,7 +106,7 @@ private:
   void on_failure(const batch& sent, const failure& why, instant now) {
     const bool is_refused = why.code != errc::too_large && contender::is_final(why.code);
     if (is_refused && !sent.submits)
-      return in_.calls.lose(); // a restore has returned to version 1
+      return in_.calls.lose(); // a restore has returned to an older version
     if (is_refused && sent.names.size() == 1)
       return fail_command(sent.names[0], why, now);
     const bool splits = is_refused || why.code == errc::overloaded;
@@ -143,6 +121,11 @@ private:
   }
 
   void fail_command(name_place one, const failure& why, instant now) {
+    if (const auto& own = one->attempt.result; cause_of(why.detail) == cause::unmet_condition) {
+      one->actor = nullptr; // it has the changes of the attempt in its memory
+      return life_.conclude(
+          one, {{own.of, mail::ending::refused, bytes{why.detail}}, {}, own.again}, now);
+    }
     const auto first = in_.terms.has_one_version ? std::max(in_.terms.common_from, 1U) : 0;
     const auto reason = command_refusal(understudy::detail::in_service_terms(why.detail, first));
     if (lacks_version(why, one->attempt.result.command, in_.terms))
@@ -150,21 +133,16 @@ private:
     life_.conclude(one, {{one->attempt.result.of, mail::ending::crashed, bytes{reason}}}, now);
   }
 
-  void on_verdict(name_place one, mail::verdict got, std::uint32_t format, instant now) {
+  void on_verdict(name_place one, mail::verdict got, instant now) {
     const auto& result = one->attempt.result;
     life_.record(*one, outcome_of(result, got), now);
     if (got == mail::verdict::set_aside)
       aside_.add(one->current->work.id, one->name);
-    if (got == mail::verdict::repeated)
-      one->passed = one->current->work.id; // before version 3, it stays suspect in `mailboxes`
     if (got == mail::verdict::done)
       one->has_state = !result.erases && (one->has_state || result.state);
     else if (got != mail::verdict::repeated || !result.again.is_deferral)
       one->actor = nullptr;
-    if (got == mail::verdict::repeated && format < 2 && !one->home->closes)
-      life_.back_off(one, now);
-    else
-      life_.proceed(one, now);
+    life_.proceed(one, now);
   }
 
   host_context& in_;

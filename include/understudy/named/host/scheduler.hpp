@@ -23,7 +23,7 @@
 
 namespace understudy::structures::detail {
 
-class host_scheduler : name_phases {
+class host_scheduler : phase_rules {
 public:
   host_scheduler(host_context& in, name_table& names, name_lifecycle& life,
                  const host_claims& claims)
@@ -94,8 +94,7 @@ private:
     if (withhold(one, now))
       return true;
     const auto& lane = *one->current->lane;
-    const auto busy
-        = names_.count_except({idle, resting, pausing, waiting, suspect, backing_off, withheld});
+    const auto busy = names_.count_except(at_rest | in_queue);
     const auto spare = in_.terms.active_max - std::min(busy, in_.terms.active_max);
     if (lane.served >= places_per_spare * spare || lane.prepared >= claims_.window()
         || (!lane.has_callers && lane.served - lane.running >= in_transit_max))

@@ -36,7 +36,9 @@ struct host_slot {
   /// The names whose handlers have seen that doubt. They run again after its end.
   std::set<mail::address> doubters = {};
   std::size_t names = 0;
-  std::size_t handlers = 0;           ///< names in the phase `running`
+  std::size_t handlers = 0;      ///< names in the phase `running`
+  std::size_t long_handlers = 0; ///< those of them that have outlasted a drain
+  std::uint64_t failed_drains = 0;
   instant vacate_by = instant::max(); ///< the time at which its actors are killed
   bool drains = false;
   interval drain_limit = first_drain_limit; ///< of the present or the next drain
@@ -59,7 +61,7 @@ public:
   }
 
   /// Takes a new placement, and returns the slots that the host has gained.
-  slot_set follow(const mail::take_guarded::reply& got, instant now) {
+  slot_set follow(const host_protocol::take::reply& got, instant now) {
     slot_set gained;
     has_surplus_ = is_closing_ = false;
     for (std::size_t i = 0; i < mail::slot_count; ++i) {
@@ -146,13 +148,16 @@ private:
     one.drain_at = now + one.drain_limit;
   }
 
-  /// One long handler must not stall the other names of its slot. The limit doubles, so it soon
-  /// exceeds the time of any handler. Returns the number of slots that still drain.
+  /// One long handler must not stall the other names of its slot, so the next drain waits for its
+  /// end. The limit doubles, so it soon exceeds the time of any handler. Returns the number of
+  /// slots that still drain.
   std::size_t end_long_drains(instant now) {
     std::size_t draining = 0;
     for (auto& one : all_) {
       if (one.drains && now >= one.drain_at + one.drain_limit) {
         one.drain_limit *= 2;
+        one.long_handlers = one.handlers;
+        ++one.failed_drains;
         end_drain(one, now);
       } else if (one.drains) {
         ++draining;
@@ -165,7 +170,9 @@ private:
   /// The slot that has been due for longest goes first, so long handlers delay no slot forever.
   void begin_drains(std::size_t draining, instant now) {
     const auto due = [](const host_slot& one) {
-      return one.is_surplus && !one.closes && !one.drains ? one.drain_at : instant::max();
+      return one.is_surplus && !one.closes && !one.drains && one.long_handlers == 0
+                 ? one.drain_at
+                 : instant::max();
     };
     for (; draining < draining_max; ++draining) {
       auto& next = *std::ranges::min_element(all_, {}, due);

@@ -14,19 +14,24 @@ namespace understudy::structures::detail {
 /// One suspect handler runs at a time, so that a second death identifies the likely cause. It also
 /// waits for the verdicts of the trials that have ended, which that death must spare. The trial
 /// of a name that is on trial runs beside no other, so that a death pauses only that name.
-class host_trials : name_phases {
+///
+/// A trial that waits for a request counts for none of those limits, because the reply may need
+/// another trial.
+class host_trials : phase_rules {
 public:
   host_trials(host_context& in, name_table& names, name_lifecycle& life)
       : in_{in}, names_{names}, life_{life} {}
 
-  /// `open_max` is the number of trials that `mailboxes` records for this host.
-  void step(std::size_t open_max, instant now) {
+  /// Passes a recorded trial to the scheduler.
+  void release(instant now) {
     if (names_.count(begun) > 0 && !has_trial(concluded) && !has_trial(finishing))
       life_.prepare(names_.list(begun).begin(), now);
+  }
+
+  /// Call it after the scheduler, so that a trial is `blocked` only if its pool is full.
+  void step(instant now) {
     names_.serve_in_turns(suspect, [&](name_place one) {
-      const auto& all = life_.trials();
-      const bool begins = in_.may_begin && !all.newest && !all.lone
-                          && all.open < (one->current->work.is_lone_trial ? 1 : open_max);
+      const bool begins = may_begin(*one->current);
       if (begins)
         life_.begin_trial(one, now);
       return begins;
@@ -38,6 +43,28 @@ public:
   [[nodiscard]] instant wake_time(instant now) const { return calls_.wake_time(now); }
 
 private:
+  [[nodiscard]] static bool asks(const active_name& one) {
+    return one.in == running && !one.actor->awaited().empty();
+  }
+
+  /// Handlers that ask may hold the threads for which a trial waits.
+  [[nodiscard]] bool waits(const active_name& one) const {
+    return one.in == blocked ? std::ranges::any_of(names_.list(running), asks) : asks(one);
+  }
+
+  /// A further trial for a full pool would only be set aside with the others.
+  [[nodiscard]] bool may_begin(const held_message& next) const {
+    const auto& open = life_.trials();
+    if (!in_.may_begin || open.newest || !next.lane->queues[blocked].empty())
+      return false;
+    std::size_t busy = 0;
+    return std::ranges::all_of(open.all, [&](const active_name* one) {
+      return waits(*one)
+             || (++busy < mail::trials_max && !one->current->work.is_lone_trial
+                 && !next.work.is_lone_trial);
+    });
+  }
+
   [[nodiscard]] bool has_trial(name_phase in) {
     return std::ranges::any_of(names_.list(in),
                                [](const active_name& one) { return one.attempt.is_on_trial; });

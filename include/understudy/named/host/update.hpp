@@ -14,7 +14,6 @@
 #include <cstdint>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <variant>
 
@@ -24,14 +23,11 @@ namespace understudy::structures::detail {
 /// that this build itself refuses.
 [[nodiscard]] inline bool lacks_version(const failure& why, const bytes& submitted,
                                         const mail::host_terms& own) {
-  using namespace understudy::detail::version_refusal;
-  const std::string_view text = why.detail;
-  const auto has = [&](std::string_view part) { return text.find(part) != std::string_view::npos; };
   if (why.code == errc::version_not_in_use)
     return std::ranges::all_of(understudy::detail::command_group::split(submitted),
                                [&](const bytes& one) { return own.check && own.check(one); });
-  return text.starts_with(of_command) || text.starts_with(std::string{of_message} + needs)
-         || text.starts_with(of_raise) || (text.starts_with(of_request) && has(receiver_uses));
+  const auto is = cause_of(why.detail);
+  return is == cause::needs_switch || is == cause::needs_kinds || is == cause::old_host_runs;
 }
 
 /// Returns the reason why an attempt can succeed only later in an update, or an empty text.
@@ -45,7 +41,7 @@ namespace understudy::structures::detail {
   if (in.terms.has_one_version
       && (std::ranges::any_of(what.letters, is_new) || std::ranges::any_of(what.timers, sets_new)))
     return "it sends a message of the new version";
-  if (!is_failure(what) || in.format < 4)
+  if (!is_failure(what))
     return {};
   const auto kind = mail::kind_in(of.of.name);
   const auto own = std::ranges::find(in.terms.types, kind, &kind_types::name);

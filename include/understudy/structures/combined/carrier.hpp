@@ -14,6 +14,7 @@
 #include <functional>
 #include <optional>
 #include <span>
+#include <type_traits>
 #include <vector>
 
 namespace understudy::detail {
@@ -29,6 +30,25 @@ concept has_carrier
     = requires(M machine, typename M::carrier what, applied_at at, carried_applier apply) {
         machine.apply_carrier(what, at, apply);
       } && command_of<typename M::carrier, M>;
+
+/// The reply to a command of a structure can show that a bound or a condition has kept it from
+/// changing anything. With `has_no_condition`, that reply only means that its aim was met before.
+template <class C>
+concept has_condition = requires(const typename C::reply& got) { got.is_unmet_condition(); }
+                        && !requires { C::has_no_condition; };
+
+template <class... Cs>
+[[nodiscard]] bool has_unmet_condition(commands<Cs...>, const bytes& command,
+                                       [[maybe_unused]] const bytes& reply) {
+  [[maybe_unused]] const auto tag = wire::split_request(command.view()).value().tag;
+  [[maybe_unused]] const auto is_unmet = [&]<class C>(std::type_identity<C>) {
+    if constexpr (has_condition<C>)
+      if (tag == list_traits<commands<Cs...>>::template position<C>)
+        return decode_reply<C>(reply).map(&C::reply::is_unmet_condition).value_or(false);
+    return false;
+  };
+  return (is_unmet(std::type_identity<Cs>{}) || ...);
+}
 
 /// Returns the commands that a request of `M` carries.
 template <class M, class R>

@@ -5,12 +5,14 @@
 /// Routes the encoded commands and queries of a combined machine to its members.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/combined/carrier.hpp>
+#include <understudy/structures/combined/command_group.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/structures/combined/requirements.hpp>
 #include <understudy/structures/combined/transaction.hpp>
@@ -109,12 +111,12 @@ template <class M> struct combination {
     });
   }
 
-  [[nodiscard]] static std::uint32_t since_in(const bytes& command) {
+  [[nodiscard]] static std::uint32_t since_in(const bytes& command, std::uint32_t protocol) {
     const auto part = wire::split_address(command);
     if (part.member == wire::whole_machine)
-      return since_in_list<M>(part.body);
+      return since_in_list<M>(part.body, protocol);
     const auto since = [&]<class Tag>(Tag) {
-      return versions<Tag>::first_for(needs_in_list<typename Tag::machine>(part.body));
+      return versions<Tag>::first_for(needs_in_list<typename Tag::machine>(part.body, protocol));
     };
     return with_member<std::uint32_t>(part.member, since).value_or(no_version);
   }
@@ -149,6 +151,7 @@ template <class M> struct combination {
     M& machine;
     const applied_at& at;
     std::uint32_t version;
+    std::uint32_t protocol;
     bytes_pool* pool;
     std::optional<carried_commands>& carried; ///< set once a carrier has begun
   };
@@ -206,7 +209,7 @@ template <class M> struct combination {
                      .since_in = since_in,
                      .check = check,
                      .name_of = name_of,
-                     .outdated_in = outdated_in,
+                     .structures = {structures_in},
                      .commands = {counts_in, is_within},
                      .common_from = common_from<M>,
                      .encode_silence = encode_silence};
@@ -228,12 +231,12 @@ private:
             || ...);
   }
 
-  [[nodiscard]] static std::vector<bytes> encode_silence(const member_silent& what,
-                                                         std::uint32_t version) {
+  [[nodiscard]] static std::vector<bytes>
+  encode_silence(const member_silent& what, std::uint32_t version, std::uint32_t protocol) {
     std::vector<bytes> all;
     for_each_in(version, [&]<class Tag>(Tag) {
       const auto encode_one = kind_of<typename Tag::machine>().encode_silence;
-      for (const auto& one : encode_one(what, versions<Tag>::in(version)))
+      for (const auto& one : encode_one(what, versions<Tag>::in(version), protocol))
         all.push_back(wire::address_request(Tag::number, one));
     });
     return all;
@@ -253,12 +256,19 @@ private:
     for (std::size_t i = 0; i < all.size(); ++i) {
       const auto part = wire::split_address(all[i]);
       std::size_t position = 0;
+      bool by_protocol = false;
       for_each_in(version, [&]<class Tag>(Tag) {
         position += Tag::number <= part.member ? 1U : 0U;
-        if (i == 0 && Tag::number == part.member)
+        if (Tag::number != part.member)
+          return;
+        by_protocol
+            = position < counts.size()
+              && is_by_protocol<typename Tag::machine>(part.body, versions<Tag>::in(version));
+        if (i == 0)
           add_carried<typename Tag::machine>(part.body, all);
       });
-      if (!is_counted(part.body, counts, part.member == wire::whole_machine ? 0 : position))
+      if (!by_protocol
+          && !is_counted(part.body, counts, part.member == wire::whole_machine ? 0 : position))
         return false;
     }
     return true;
@@ -315,12 +325,15 @@ private:
   /// the copies are cheap, because two builds of one version can differ in that.
   [[nodiscard]] static expected<void> apply_group(const entry_run& run,
                                                   std::span<const bytes> all) {
-    transaction<M> before{run.machine, run.at, run.version};
+    run.carried->is_idle = false;
+    transaction<M> before{run.machine, run.at, run.version, run.protocol};
     for (const auto& one : all.first(all.size() - 1))
-      for_each_in(run.version, [&, to = wire::split_address(one).member]<class Tag>(Tag) {
-        if (to == Tag::number || to == wire::whole_machine)
-          before.template keep<Tag>();
-      });
+      for_each_in(
+          run.version,
+          [&, to = wire::split_address(command_group::without_mark(one)).member]<class Tag>(Tag) {
+            if (to == Tag::number || to == wire::whole_machine)
+              before.template keep<Tag>();
+          });
     const std::size_t reported = run.carried->applied.size();
     for (const auto& one : all)
       if (auto done = apply_carried(run, one); !done) {
@@ -331,11 +344,20 @@ private:
     return {};
   }
 
+  [[nodiscard]] static bool is_unmet(const bytes& command, const bytes& reply) {
+    const auto part = wire::split_address(command);
+    const auto ask = [&]<class Tag>(Tag) {
+      return has_unmet_condition(typename Tag::machine::commands{}, part.body, reply);
+    };
+    return with_member<bool>(part.member, ask).value_or(false);
+  }
+
   /// Builds with and without a newer command give the same reason for its refusal.
-  [[nodiscard]] static expected<void> apply_carried(const entry_run& run, const bytes& command) {
-    if (since_in(command) > run.version)
+  [[nodiscard]] static expected<void> apply_carried(const entry_run& run, const bytes& marked) {
+    const auto command = command_group::without_mark(marked);
+    if (since_in(command, run.protocol) > run.version)
       return fail(errc::version_not_in_use,
-                  version_refusal::of_command + std::to_string(run.version));
+                  cause_text::newer_command + std::to_string(run.version));
     bytes report;
     expected<bytes> done;
     try {
@@ -349,6 +371,8 @@ private:
     // the result on the other nodes.
     if (!done && done.error().code == errc::undecodable)
       throw carried_failure{name_of(command), done.error().detail};
+    if (done && command.size() != marked.size() && is_unmet(command, *done))
+      return fail(errc::rejected, cause_text::unmet_condition + name_of(command));
     return std::move(done).map([&](bytes reply) {
       run.carried->applied.push_back({command, std::move(reply), std::move(report)});
     });
@@ -383,20 +407,28 @@ private:
     using machine = typename Tag::machine;
     if (auto good = own_check(body); !good)
       return good;
-    return require<Tag>(needs_in_list<machine>(body), version_of<M>);
+    return require<Tag>(needs_in_list<machine>(body, protocol_newest), version_of<M>);
   }
 
-  [[nodiscard]] static std::vector<std::string> outdated_in(std::uint32_t version) {
-    std::vector<std::string> lines;
+  /// Has the adopted member even if all its versions are equal, because the cluster's version
+  /// tells its builds from those of the sole structure.
+  [[nodiscard]] static std::vector<numbered_structure> structures_in(std::uint32_t version) {
+    std::vector<numbered_structure> all;
+    std::size_t position = 0;
     for_each_in(version, [&]<class Tag>(Tag) {
-      constexpr auto known = version_of<typename Tag::machine>;
-      constexpr auto needed = versions<Tag>::first_with(known);
-      if (is_structure<typename Tag::machine> && needed > version)
-        lines.push_back(outdated_line(member_text<Tag>(), versions<Tag>::in(version), known,
-                                      needed == no_version ? versions<Tag>::step_to_add_row(known)
-                                                           : step_to_use(needed)));
+      using machine = typename Tag::machine;
+      constexpr bool is_adopted = Tag::number == wire::adopted_member;
+      constexpr bool differs = has_different_versions<machine>;
+      ++position;
+      if constexpr (follows_protocol<machine> && (differs || is_adopted)) {
+        auto& one = all.emplace_back(with_numbers<machine>(
+            member_text<Tag>(), position, versions<Tag>::numbers_through(version)));
+        const auto rows = versions<Tag>::numbers_through(version_of<M>);
+        one.is_unstated = differs && !Tag::names_version && (!is_adopted || version > 1)
+                          && (is_adopted || rows.size() == 1 || rows[1].version > 2);
+      }
     });
-    return lines;
+    return all;
   }
 
   /// Fails unless the member has these versions in the cluster's `version`.
@@ -411,7 +443,7 @@ private:
   template <class C>
   [[nodiscard]] static expected<bytes> transact(const entry_run& run, const C& what,
                                                 bytes& report) {
-    transaction<M> all{run.machine, run.at, run.version};
+    transaction<M> all{run.machine, run.at, run.version, run.protocol};
     try {
       const typename C::reply result = M::apply(what, all);
       auto reply = wire::detail::encode_result(result, {all.version()});

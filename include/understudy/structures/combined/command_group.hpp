@@ -29,17 +29,38 @@ inline constexpr std::size_t commands_max = 100;
   return all.empty() ? bytes{} : all.front();
 }
 
-[[nodiscard]] inline bool is_group(const bytes& carried) {
-  return wire::split_address(carried).member == address;
+/// Marks a command whose condition must be met, from version 6 of `mailboxes` on. The mark is a
+/// group of one command.
+[[nodiscard]] inline bytes with_condition(const bytes& command) {
+  return wire::address_request(address, wire::encode(std::vector{command}));
+}
+
+/// Returns the commands of a group, or none for any other bytes.
+[[nodiscard]] inline std::vector<bytes> parts_of(const bytes& carried) {
+  const auto part = wire::split_address(carried);
+  return part.member == address
+             ? wire::decode<std::vector<bytes>>(part.body.view()).value_or(std::vector<bytes>{})
+             : std::vector<bytes>{};
+}
+
+/// Reverses `with_condition`. Any other command keeps its bytes.
+[[nodiscard]] inline bytes without_mark(const bytes& command) {
+  const auto all = parts_of(command);
+  return all.size() == 1 ? all.front() : command;
 }
 
 /// Returns at least one command. A malformed group counts as a single unknown command.
-[[nodiscard]] inline std::vector<bytes> split(const bytes& carried) {
-  if (const auto part = wire::split_address(carried); part.member == address)
-    if (auto all = wire::decode<std::vector<bytes>>(part.body.view());
-        all && all->size() > 1 && all->size() <= commands_max)
-      return std::move(*all);
+[[nodiscard]] inline std::vector<bytes> split_marked(const bytes& carried) {
+  if (auto all = parts_of(carried); all.size() > 1 && all.size() <= commands_max)
+    return all;
   return {carried};
+}
+
+[[nodiscard]] inline std::vector<bytes> split(const bytes& carried) {
+  auto all = split_marked(carried);
+  for (auto& one : all)
+    one = without_mark(one);
+  return all;
 }
 
 } // namespace understudy::detail::command_group

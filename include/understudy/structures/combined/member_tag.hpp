@@ -8,6 +8,7 @@
 #include <understudy/machine.hpp>
 #include <understudy/wire/members.hpp>
 
+#include <algorithm>
 #include <concepts>
 #include <cstdint>
 #include <string>
@@ -20,30 +21,33 @@ namespace understudy {
 ///
 /// Logs and snapshots contain `Number`, so it never changes. The tag itself may be renamed.
 ///
-/// The member begins with its version `First`. Give a member that was never released its newest
-/// version. After a release `First` never changes, and `raises_member` updates the member.
-template <std::uint16_t Number, class Machine, std::uint32_t First = 1> struct as_member {
-  static_assert(First >= 1 && First <= detail::newest_since<Machine>,
+/// A new member omits `First`. In a released program, that number is the member's first version,
+/// and never changes. A ready-made structure has it only in the entries before protocol 12.
+template <std::uint16_t Number, class Machine, std::uint32_t First = 0> struct as_member {
+  static_assert(First <= detail::newest_since<Machine>,
                 "the first version of a member must be from 1 to its `machine_version`");
   static_assert(Number >= 1 && Number <= 9'999, "the number of a member must be from 1 to 9,999");
 
   using machine = Machine;
   static constexpr std::uint16_t number = Number;
-  static constexpr std::uint32_t first_version = First;
+  static constexpr std::uint32_t first_version = std::max<std::uint32_t>(First, 1);
+  static constexpr bool names_version = First > 0;
 };
 
 /// The base of the tag for a state machine that was released by itself, up to version `Released`.
+/// That is the version that its cluster uses, and 1 by default.
 ///
 /// The combined machine continues that state machine's service: it has the same name, the same
 /// commands, and the same snapshots until a version adds a member. `Released` never changes.
-template <class Machine, std::uint32_t Released> struct adopted {
-  static_assert(Released >= 1 && Released <= detail::newest_since<Machine>,
+template <class Machine, std::uint32_t Released = 0> struct adopted {
+  static_assert(Released <= detail::newest_since<Machine>,
                 "the released version must be from 1 to the adopted machine's `machine_version`");
 
   using machine = Machine;
   static constexpr std::uint16_t number = wire::adopted_member;
-  static constexpr std::uint32_t released = Released;
+  static constexpr std::uint32_t released = std::max<std::uint32_t>(Released, 1);
   static constexpr std::uint32_t first_version = 1;
+  static constexpr bool names_version = Released > 0;
 };
 
 /// A command or query `R` of the member `Tag`, as a request of the combined machine.

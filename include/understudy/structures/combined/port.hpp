@@ -45,23 +45,23 @@ public:
     });
   }
 
-  /// Takes a state machine whose members already have their versions for `version`.
-  typed_machine(M machine, std::uint32_t version)
-      : machine_{std::move(machine)}, version_{version} {}
+  /// Takes a state machine whose members already have their versions for `version` and `protocol`.
+  typed_machine(M machine, std::uint32_t version, std::uint32_t protocol = 1)
+      : machine_{std::move(machine)}, version_{version}, protocol_{protocol} {}
 
   [[nodiscard]] const M& get() const { return machine_; }
 
   [[nodiscard]] const machine_kind& kind() const override { return kind_of<M>(); }
 
   [[nodiscard]] std::unique_ptr<machine_port> copy() const override {
-    return std::make_unique<typed_machine>(machine_, version_);
+    return std::make_unique<typed_machine>(machine_, version_, protocol_);
   }
 
   [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at,
                                       bytes_pool* pool) override {
     report_ = {};
     carried_.reset();
-    return members::apply({machine_, at, version_, pool, carried_}, command, report_);
+    return members::apply({machine_, at, version_, protocol_, pool, carried_}, command, report_);
   }
 
   [[nodiscard]] bytes take_report() override { return std::exchange(report_, {}); }
@@ -78,6 +78,13 @@ public:
         if (Tag::number == part.member && detail::is_carrier<typename Tag::machine>(part.body))
           while (const auto failed = detail::failure_of_carried(*copy(), command, at))
             machine_.template member<Tag>().set_aside_submitter(*failed, at);
+    });
+  }
+
+  void note_restore(const applied_at& at) override {
+    members::for_each_in(version_, [&]<class Tag>(Tag) {
+      if constexpr (requires(typename Tag::machine one) { one.forget_lost_history(at); })
+        machine_.template member<Tag>().forget_lost_history(at);
     });
   }
 
@@ -148,13 +155,8 @@ public:
     });
   }
 
-  void use_version(std::uint32_t version) override {
-    const auto before = std::exchange(version_, version);
-    members::for_each_in(version, [&]<class Tag>(Tag) {
-      if (const auto own = versions<Tag>::in(version); own > 1 && own != versions<Tag>::in(before))
-        code<Tag>::use_version(machine_.template member<Tag>(), own);
-    });
-  }
+  void use_version(std::uint32_t version) override { use_versions(version, protocol_); }
+  void use_protocol(std::uint32_t protocol) override { use_versions(version_, protocol); }
 
   void save(wire::output_archive& to) const override {
     members::for_each_in(version_, [&]<class Tag>(Tag) {
@@ -192,6 +194,16 @@ public:
   }
 
 private:
+  void use_versions(std::uint32_t version, std::uint32_t protocol) {
+    members::for_each_in(version, [&]<class Tag>(Tag) {
+      const auto own = versions<Tag>::rules_in(version, protocol);
+      if (own > 1 && own != versions<Tag>::rules_in(version_, protocol_))
+        code<Tag>::use_version(machine_.template member<Tag>(), own);
+    });
+    version_ = version;
+    protocol_ = protocol;
+  }
+
   template <class Tag> [[nodiscard]] wire::field_versions fields() const {
     return versions<Tag>::fields_in(version_);
   }
@@ -218,6 +230,7 @@ private:
 
   M machine_;
   std::uint32_t version_ = 1; ///< of the cluster
+  std::uint32_t protocol_ = 1;
   bytes report_;
   std::optional<carried_commands> carried_;
 };

@@ -102,8 +102,8 @@ private:
   friend detail::combination<M>;
   using tags = typename M::combined_tags;
 
-  transaction(M& machine, const applied_at& at, std::uint32_t version)
-      : machine_{machine}, at_{at}, version_{version} {
+  transaction(M& machine, const applied_at& at, std::uint32_t version, std::uint32_t protocol)
+      : machine_{machine}, at_{at}, version_{version}, protocol_{protocol} {
     if constexpr (detail::has_service_version<M>)
       if (resets())
         detail::fields_of_transaction = fields_in_use();
@@ -146,7 +146,7 @@ private:
     if (steps_.size() == steps_max)
       refuse("the command applies more than " + std::to_string(steps_max) + " commands to members");
     auto body = encode_or_refuse<machine>(what);
-    require<Tag>(detail::needs_in_list<machine>(body));
+    require<Tag>(detail::needs_in_list<machine>(body, protocol_));
     if (const auto good = detail::check_as<machine, C>(body); !good)
       refuse(good.error().detail);
     auto reply = detail::apply_decoded(machine_.template member<Tag>(), what, at_);
@@ -188,6 +188,7 @@ private:
   M& machine_;
   applied_at at_;
   std::uint32_t version_;
+  std::uint32_t protocol_;
   decltype(detail::optional_machines(tags{})) before_; ///< the members that `apply` has changed
   std::vector<wire::member_part> steps_;
   bool is_final_ = false;

@@ -6,7 +6,7 @@
 ///
 /// \code
 ///   using versions = understudy::service_version<3, understudy::adds_member<2, warehouse>,
-///                                                understudy::raises_member<3, jobs, 3>>;
+///                                                understudy::adds_member<3, news>>;
 /// \endcode
 ///
 /// Without rows, a member has its first version in all versions of the cluster. So a newer build of
@@ -15,7 +15,12 @@
 ///
 /// With `service_version` in place of `version_table`, all added fields and the application's own
 /// members have the cluster's version.
+///
+/// From protocol 12 on, a ready-made structure runs in the version of the protocol. Its numbers
+/// here then select only its added fields.
 
+#include <understudy/core/causes.hpp>
+#include <understudy/core/structure_numbers.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
@@ -26,6 +31,7 @@
 #include <limits>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy {
 
@@ -136,6 +142,22 @@ template <class M, class Tag> struct member_versions {
     return follows && is_common(cluster) ? cluster : version;
   }
 
+  /// Returns the version whose rules the member follows, or 0 before it is added.
+  [[nodiscard]] static constexpr std::uint32_t rules_in(std::uint32_t cluster,
+                                                        std::uint32_t protocol) {
+    const auto named = in(cluster);
+    return named == 0 ? 0 : std::max(named, version_by_protocol<machine>(protocol));
+  }
+
+  /// Returns each change of the member's version, up to a version of the cluster that has it.
+  [[nodiscard]] static std::vector<structure_number> numbers_through(std::uint32_t cluster) {
+    std::vector<structure_number> all{{Tag::number, first_with(1), Tag::first_version}};
+    for (auto version = Tag::first_version + 1; version <= in(cluster); ++version)
+      if (const auto from = first_with(version); in(from) == version)
+        all.push_back({Tag::number, from, version});
+    return all;
+  }
+
   /// Returns the first version of the cluster that has the member's `version`, or `no_version`.
   [[nodiscard]] static constexpr std::uint32_t first_with(std::uint32_t version) {
     if (version <= in(1))
@@ -233,11 +255,13 @@ template <class M, class Tag> struct member_versions {
       return "the request sets fields of version " + std::to_string(needs.fields) + " in "
              + member_text<Tag>() + ": " + step_to_add_fields(needs.fields);
     const auto version = is_apart ? needs.type : std::max(needs.type, needs.fields);
+    if (needed > version_of<M> && follows_protocol<machine> && needs.type > in(version_of<M>))
+      return cause_text::request_for + member_text<Tag>() + cause_text::needs_protocol;
     if (needed == no_version)
       return "the request needs version " + std::to_string(version) + " of " + member_text<Tag>()
              + ": " + step_to_add_row(version);
-    return version_refusal::of_request + member_text<Tag>() + version_refusal::needs
-           + std::to_string(needed) + version_refusal::receiver_uses + std::to_string(cluster);
+    return cause_text::request_for + member_text<Tag>() + cause_text::needs + std::to_string(needed)
+           + cause_text::receiver_uses + std::to_string(cluster);
   }
 };
 

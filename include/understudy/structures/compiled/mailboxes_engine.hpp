@@ -4,12 +4,14 @@
 /// \file
 /// Defines the commands, queries and deadlines of `mailboxes`.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/seam.hpp>
 #include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/host_rules.hpp>
+#include <understudy/structures/mailboxes/journal_rules.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/message_rules.hpp>
@@ -93,6 +95,18 @@ UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send_inner& c,
   return detail::accept_batch(all_, c.keyed.batch, c.keyed.keys, c.askers, at);
 }
 
+UNDERSTUDY_SEAM mail::send::reply mailboxes::apply(const mail::send_journaled& c,
+                                                   const applied_at& at) {
+  require_version(6);
+  const auto& [keyed, askers] = c.inner;
+  return detail::accept_batch(all_, keyed.batch, keyed.keys, askers, at, c.terms);
+}
+
+UNDERSTUDY_SEAM mail::read_observation::reply
+mailboxes::query(const mail::read_observation& q) const {
+  return detail::find_observation(all_, q);
+}
+
 UNDERSTUDY_SEAM bool mailboxes::lags_behind(const mail::letter& c, std::uint32_t version) const {
   return !all_.is_new() && c.body.version > all_.version && c.body.version <= version;
 }
@@ -122,7 +136,7 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::join& c, const applie
     return token;
   if (c.version < all_.version)
     refuse("the host knows version " + std::to_string(c.version)
-           + understudy::detail::version_refusal::kinds_use + std::to_string(all_.version)
+           + understudy::detail::cause_text::kinds_use + std::to_string(all_.version)
            + " is in use");
   if (all_.slots.hosts().size() >= mail::slot_count)
     refuse("there are already " + std::to_string(mail::slot_count) + " hosts");
@@ -143,7 +157,8 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::renew& c, const appli
 }
 
 UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::leave& c, const applied_at& at) {
-  if (all_.takeovers.end_doubt(c.host)) // a host leaves only after the end of its actors
+  const bool was_doubted = all_.takeovers.end_doubt(c.host);
+  if (all_.takeovers.end_contests_of(c.host) || was_doubted) // all its actors have ended
     all_.slots.change_placement(at);
   detail::remove_host(all_, c.host, {}, at);
   return {};
@@ -158,19 +173,20 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::introduce& c, const applied_at
   const auto host = all_.slots.host_with(c.host);
   if (!host)
     return false;
-  detail::take_over(all_, all_.takeovers.take(c, host, all_.slots, at), false, at);
+  detail::take_over(all_, all_.takeovers.take(c, host, all_.slots, at), {}, at);
   all_.slots.change_placement(at); // `take` may have hidden contested slots from this host
   return true;
 }
 
 UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_end& c, const applied_at& at) {
   require_version(2);
-  const auto doubts = all_.takeovers.doubts().size();
-  const auto ended = all_.takeovers.take(c, all_.slots, at);
-  detail::take_over(all_, ended, c.defers_trials, at);
-  if (all_.takeovers.doubts().size() != doubts)
-    all_.slots.change_placement(at);
-  return ended.size();
+  return detail::take_over_ended(all_, c, {c.defers_trials}, at);
+}
+
+UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_end_timed& c,
+                                               const applied_at& at) {
+  require_version(6);
+  return detail::take_over_ended(all_, c.report, {c.report.defers_trials, c.reached}, at);
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::enlist& c, const applied_at&) {
@@ -184,6 +200,7 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::enlist& c, const applied_at&) 
 UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_silence& c,
                                                const applied_at& at) {
   require_version(5);
+  detail::follow_risk(all_, c, at);
   return detail::take_over_silent(all_, c, at);
 }
 
@@ -219,7 +236,8 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
     next = all_.states.lower_bound(kind + '0'); // the character after the slash
   }
   const auto count = [&](const std::string& kind, std::uint64_t digest) {
-    census.kinds[kind].add_host(understudy::detail::kind_digest::messages_in(digest));
+    if (!mail::lacks_name(kind)) // such a row has the initial state
+      census.kinds[kind].add_host(understudy::detail::kind_digest::messages_in(digest));
   };
   if (all_.layouts.visit_votes(all_.version, count) < all_.slots.hosts().size())
     for (auto& [kind, one] : census.kinds) // a host has all until it has declared its kinds
@@ -228,9 +246,14 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
   return found;
 }
 
-UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at&) {
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at& at) {
   if (!all_.is_open(c.of))
     return false;
+  if (all_.takeovers.defers_trials_of(all_.slots.of(c.of.name).owner)) {
+    all_.messages.mark_suspect(c.of.turn);
+    all_.messages.renew_turn(c.of.turn, at); // a host takes each turn once
+    return false;
+  }
   detail::begin_trial(all_, c.of);
   return true;
 }
@@ -257,11 +280,12 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
   require_version(3);
   carrier::reply reply;
   const detail::result_submitter submit = [&](const bytes& submitted) {
-    const auto done = all_.format >= 4
-                          ? apply_carried(understudy::detail::command_group::split(submitted))
-                          : apply_carried({&submitted, 1});
+    const auto done
+        = all_.format >= 4
+              ? apply_carried(understudy::detail::command_group::split_marked(submitted))
+              : apply_carried({&submitted, 1});
     if (!done)
-      reply.refusals.back() = done.error().detail.substr(0, mail::reason_bytes_max);
+      reply.refusals.back() = all_.cut_reason(done.error().detail);
     return done.has_value();
   };
   for (const auto& one : c.results) {
@@ -281,7 +305,12 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
 UNDERSTUDY_SEAM void mailboxes::set_aside_submitter(const understudy::detail::carried_failure& of,
                                                     const applied_at& at) {
   all_.set_aside(all_.messages.mailbox_of(of.submitter).turn,
-                 "it has stopped the cluster: " + of.text().substr(0, mail::reason_bytes_max), at);
+                 "it has stopped the cluster: " + all_.cut_reason(of.text()), at);
+}
+
+UNDERSTUDY_SEAM void mailboxes::forget_lost_history(const applied_at& at) {
+  all_.messages.renew_salt(at);
+  detail::outdate_hosts(all_, at);
 }
 
 UNDERSTUDY_SEAM mail::take::reply mailboxes::query(const mail::take& q) const {
@@ -314,31 +343,37 @@ UNDERSTUDY_SEAM mail::take_guarded::reply mailboxes::query(const mail::take_guar
                                                            const read_at& at) const {
   auto found = detail::work_finder::find(all_, q, 5, at.stamp);
   found.replaced_through = all_.replaced.read(q.replaced_through, found.replaced);
+  if (!found.callers.empty())
+    found.replaced_through |= found.callers_follow;
   return found;
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const revive& c, const applied_at& at) {
-  return all_.messages.revive(c.id, at);
+  const bool is_revived = all_.messages.revive(c.id, at);
+  if (is_revived)
+    all_.trim_journal(c.id);
+  return is_revived;
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const erase& c, const applied_at& at) {
-  const auto erased = all_.messages.take_aside(c.id);
-  if (!erased)
-    return false;
-  all_.forget(c.id);
-  if (erased->repeats()) // it has waited for space
-    all_.messages.continue_timer(*erased, at);
-  return true;
+  return detail::apply_erase(all_, c.id, at).is_erased;
+}
+
+UNDERSTUDY_SEAM mail::erase_aside::reply mailboxes::apply(const erase_aside& c,
+                                                          const applied_at& at) {
+  require_version(6);
+  return detail::apply_erase(all_, c.id, at);
 }
 
 UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at&) {
   if (all_.slots.hosts().empty())
-    refuse("no host runs that knows version " + std::to_string(c.version) + " of the kinds");
+    refuse(understudy::detail::cause_text::no_host_knows + std::to_string(c.version)
+           + understudy::detail::cause_text::of_kinds);
   for (const auto& [id, host] : all_.slots.hosts())
     if (host.version < c.version) {
       const auto label = all_.takeovers.of(id).origin.label; // always empty in version 1
-      refuse(understudy::detail::version_refusal::of_raise + std::to_string(host.version)
-             + " of the kinds" + (label.empty() ? "" : ": " + label));
+      refuse(understudy::detail::cause_text::old_host_runs + std::to_string(host.version)
+             + understudy::detail::cause_text::of_kinds + (label.empty() ? "" : ": " + label));
     }
   all_.version = std::max(all_.version, c.version);
   return query(get_usage{});
@@ -348,6 +383,12 @@ UNDERSTUDY_SEAM mail::usage mailboxes::apply(const set_limits& c, const applied_
   if (std::exchange(all_.limits, c.limits).state_bytes_max != c.limits.state_bytes_max)
     all_.count_large_states();
   return query(get_usage{});
+}
+
+UNDERSTUDY_SEAM mail::drop_replies::reply mailboxes::apply(const mail::drop_replies& c,
+                                                           const applied_at&) {
+  require_version(6);
+  return {all_.keys.drop_replies(c.from), all_.answers.drop_replies(c.answers_through)};
 }
 
 UNDERSTUDY_SEAM mail::key_usage mailboxes::apply(const set_key_limits& c, const applied_at&) {
@@ -364,7 +405,30 @@ UNDERSTUDY_SEAM mail::key_usage mailboxes::query(const get_key_usage&) const {
 UNDERSTUDY_SEAM mail::erase_names::reply mailboxes::apply(const erase_names& c,
                                                           const applied_at& at) {
   require_version(2);
-  return detail::erase_some(all_, c, at);
+  detail::request_list told{all_};
+  return detail::erase_some(all_, c, told, at);
+}
+
+UNDERSTUDY_SEAM mail::erase_actors::reply mailboxes::apply(const erase_actors& c,
+                                                           const applied_at& at) {
+  require_version(6);
+  detail::request_list told{all_};
+  return {detail::erase_some(all_, c, told, at), std::move(told.items)};
+}
+
+UNDERSTUDY_SEAM mail::cancel_timers::reply mailboxes::apply(const cancel_timers& c,
+                                                            const applied_at& at) {
+  require_version(6);
+  return detail::apply_cancel(all_, c, at);
+}
+
+UNDERSTUDY_SEAM mail::list_requests::reply mailboxes::query(const list_requests& q) const {
+  return detail::find_requests(all_, q);
+}
+
+UNDERSTUDY_SEAM mail::list_delayed::reply mailboxes::query(const list_delayed& q,
+                                                           const read_at& at) const {
+  return detail::find_delayed(all_, q, at.stamp);
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const pause_names& c, const applied_at& at) {
@@ -484,6 +548,8 @@ UNDERSTUDY_SEAM void mailboxes::measure(usage_meter& to) const noexcept {
   auto earliest = all_.last_renewal;
   for (const auto& one : pauses)
     earliest = std::min(earliest, one.second.since);
+  if (all_.format >= 6)
+    to.add("mailboxes", "deferred_trials", all_.deferred_trials());
   to.add("mailboxes", "pauses", pauses.size(), mail::pauses_max);
   to.add("mailboxes", "oldest_pause_seconds",
          static_cast<std::uint64_t>((all_.last_renewal - earliest) / std::chrono::seconds{1}));
@@ -491,9 +557,9 @@ UNDERSTUDY_SEAM void mailboxes::measure(usage_meter& to) const noexcept {
 
 UNDERSTUDY_SEAM std::optional<log_time> mailboxes::due() const {
   std::optional<log_time> earliest;
-  for (const auto one :
-       {all_.slots.due(), all_.messages.due(), all_.answers.due(), all_.messages.pause_due(),
-        all_.takeovers.due(), all_.keys.due(), all_.takeovers.doubt_due()})
+  for (const auto one : {all_.slots.due(), all_.messages.due(), all_.answers.due(),
+                         all_.messages.pause_due(), all_.takeovers.due(), all_.keys.due(),
+                         all_.takeovers.doubt_due(), all_.takeovers.risk_due(), all_.journal.due()})
     if (one && (!earliest || one < earliest))
       earliest = one;
   return earliest;
@@ -514,6 +580,11 @@ UNDERSTUDY_SEAM holder_id mailboxes::expire(const applied_at& at) {
     all_.keys.expire();
   } else if (all_.takeovers.doubt_due() == next) {
     all_.takeovers.end_doubt(holder_id{all_.takeovers.earliest_doubt()->first});
+    all_.slots.change_placement(at);
+  } else if (all_.journal.due() == next) {
+    all_.withdraw(all_.journal.expire(), at);
+  } else if (all_.takeovers.risk_due() == next) {
+    all_.takeovers.end_risk();
     all_.slots.change_placement(at);
   } else {
     all_.takeovers.expire();

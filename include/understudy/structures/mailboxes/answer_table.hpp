@@ -60,6 +60,16 @@ public:
       bytes_ -= i->second.body.size();
   }
 
+  /// Deletes the bodies of the answers up to a number. Returns the number of the newest answer.
+  std::uint64_t drop_replies(std::uint64_t through) {
+    for (auto i = answers_.begin(); through > 0 && i != answers_.end(); ++i)
+      if (i->first.second <= through) {
+        bytes_ -= i->second.body.size();
+        drop_reply(i->second.error, i->second.body);
+      }
+    return numbers_.last();
+  }
+
   /// Forgets the caller with the deadline `due()`.
   void expire() {
     const auto caller = deadlines_.earliest();

@@ -24,8 +24,7 @@ namespace understudy::structures::mail {
 // Stored commands depend on these constants, so they never change.
 inline constexpr std::size_t key_bytes_max = 256;
 inline constexpr std::size_t repetitions_max = 256; ///< that wait for one message
-/// Begins the refusal of a message whose key another message has.
-inline constexpr std::string_view reused_key = "the idempotency key belongs to another message to ";
+inline constexpr std::size_t caller_bytes_max = 256;
 
 /// A `send` whose items can have keys. An item with a known key gets the first message's answer.
 struct send_keyed {
@@ -34,7 +33,6 @@ struct send_keyed {
   send batch = {};
   std::vector<std::string> keys = {}; ///< of the first items; empty: the item has no key
 
-  [[nodiscard]] std::pair<send, reply> as_older(const reply& got) const { return {batch, got}; }
   template <class Archive> void serialize(Archive& archive) { archive(batch, keys); }
 };
 
@@ -42,6 +40,10 @@ struct send_keyed {
 struct asker {
   attempt of = {};         ///< without a token: the request does not come from a handler
   std::uint32_t count = 0; ///< of the attempt's earlier requests to this target
+
+  /// From version 6 on, an asker with this token is no handler, and its name is that of a caller.
+  /// Earlier versions refuse its message, because no attempt has that token.
+  static constexpr fencing_token of_caller{UINT64_MAX};
   template <class Archive> void serialize(Archive& archive) { archive(of, count); }
 };
 
@@ -53,9 +55,6 @@ struct send_inner {
   send_keyed keyed = {};
   std::vector<asker> askers = {}; ///< of the first items
 
-  [[nodiscard]] std::pair<send, reply> as_older(const reply& got) const {
-    return {keyed.batch, got};
-  }
   template <class Archive> void serialize(Archive& archive) { archive(keyed, askers); }
 };
 
@@ -84,6 +83,21 @@ struct get_key_usage {
   static constexpr structure_version since{3};
   using reply = key_usage;
   template <class Archive> void serialize(Archive&) {}
+};
+
+/// Deletes stored replies, for `nodectl purge`. Their keys stay, so a repetition never runs.
+struct drop_replies {
+  static constexpr structure_version since{6};
+  struct reply {
+    std::uint64_t rest = 0;          ///< `from` of the next command; 0: no reply of a key is left
+    std::uint64_t newest_answer = 0; ///< for `answers_through`
+    template <class Archive> void serialize(Archive& archive) { archive(rest, newest_answer); }
+  };
+
+  std::uint64_t from = 0; ///< a position among the keys. One command covers a batch of them
+  /// Also deletes the answers up to this number. Their callers need a moment to read them first.
+  std::uint64_t answers_through = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(from, answers_through); }
 };
 
 // -- changes --------------------------------------------------------------------------------------

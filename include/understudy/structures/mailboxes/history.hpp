@@ -8,6 +8,7 @@
 #include <understudy/structures/combined/command_group.hpp>
 #include <understudy/structures/mailboxes/caller_requests.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/journal_requests.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 
@@ -37,8 +38,13 @@ inline void add_parts(command_parts& to, const structures::mail::send_inner& wha
     add_parts(to, items[i].what, i < what.askers.size() ? what.askers[i].of.name : "");
 }
 
+inline void add_parts(command_parts& to, const structures::mail::send_journaled& what) {
+  add_parts(to, what.inner);
+}
+
 template <class Names>
-  requires std::same_as<Names, structures::mail::erase_names>
+  requires std::derived_from<Names, structures::mail::erase_names>
+           || std::same_as<Names, structures::mail::cancel_timers>
            || std::same_as<Names, structures::mail::pause_names>
            || std::same_as<Names, structures::mail::resume_names>
 void add_parts(command_parts& to, const Names& what) {

@@ -14,25 +14,25 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace understudy::structures::mail {
 
 // Stored commands depend on these constants, so they never change.
-inline constexpr std::size_t trials_max = 100;   ///< open at one host
-inline constexpr std::size_t timers_max = 1'000; ///< of one name
+inline constexpr std::size_t trials_max = 100;                  ///< that run at one host
+inline constexpr std::size_t open_trials_max = 10'000;          ///< including those that wait
+inline constexpr interval risk_time = std::chrono::seconds{10}; ///< see `report_end`
+inline constexpr std::size_t timers_max = 1'000;                ///< of one name
 inline constexpr std::size_t timer_key_bytes_max = 256;
 inline constexpr std::size_t label_bytes_max = 256; ///< a longer label of a host is cut
 inline constexpr interval period_min = std::chrono::milliseconds{1};
 inline constexpr interval retry_pause_min = std::chrono::milliseconds{100};
-/// A restored log skips more indexes than this, and no lease lasts for as many entries.
+/// Only a restored log skips as many indexes, and no lease lasts for as many entries.
 inline constexpr std::uint64_t restore_gap = std::uint64_t{1} << 32;
-/// Begins the reason for a trial that is set aside.
-inline constexpr std::string_view two_deaths = "two hosts have died with it";
 
 // -- messages -------------------------------------------------------------------------------------
 
@@ -48,6 +48,10 @@ struct timed_work : work {
   // Only a `take_guarded` reports the next fields.
   bool is_replaced = false;   ///< an operator has set the state, which its actor may lack
   bool is_lone_trial = false; ///< its name is on trial, so it runs beside no other trial
+  std::string caller = {};    ///< see `named::caller`
+  // The host adds the next fields.
+  std::uint32_t format = 0; ///< the version of `mailboxes`
+  log_index read_at = {};   ///< no earlier attempt has made a request after this entry
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<work&>(*this), age, failures, deferrals, is_stateless);
   }
@@ -118,10 +122,16 @@ struct take_guarded : take_full {
     std::vector<address> replaced = {};        ///< names whose states an operator has set
     std::uint64_t replaced_through = 0;        ///< for the next query
     std::uint64_t state_bytes_max = 0;
-    bool has_ended = false; ///< the lease of the host has ended
+    bool has_ended = false;                          ///< the lease of the host has ended
+    std::map<turn_number, std::string> callers = {}; ///< from version 6 on
+
+    /// Marks `replaced_through` if `callers` follow.
+    static constexpr std::uint64_t callers_follow = std::uint64_t{1} << 63;
     template <class Archive> void serialize(Archive& archive) {
       archive(static_cast<take_full::reply&>(*this), doubted, pauses, reloads, lone_trials,
               replaced, replaced_through, state_bytes_max, has_ended);
+      if (replaced_through & callers_follow)
+        archive(callers);
     }
   };
   std::uint64_t replaced_through = UINT64_MAX; ///< a new host skips all earlier replacements
@@ -158,11 +168,35 @@ struct timer_change {
   template <class Archive> void serialize(Archive& archive) { archive(key, body, delay); }
 };
 
-/// The next attempt after `ending::crashed`.
+/// The next attempt after `ending::crashed`. From version 6 on, a reply or a refusal describes its
+/// run here.
 struct retry_terms {
   interval pause{0};
   std::uint32_t attempts = attempts_max; ///< the message is set aside after so many failures
   bool is_deferral = false;              ///< the handler has asked for it, so no attempt counts
+
+  static constexpr std::uint32_t run_mark = std::uint32_t{1} << 31;
+  static constexpr std::uint32_t outside_mark = std::uint32_t{1} << 30;
+
+  /// Returns a deferral for which the host has kept the handler from its end. It has no `attempts`.
+  [[nodiscard]] static retry_terms cut_short(interval pause = {}) { return {pause, 0, true}; }
+  [[nodiscard]] bool is_cut_short() const { return is_deferral && attempts == 0; }
+
+  /// A host can run one attempt again. `number` then rises.
+  [[nodiscard]] static retry_terms of_run(std::uint64_t number) {
+    return {.attempts = run_mark | static_cast<std::uint32_t>(number % outside_mark)};
+  }
+  [[nodiscard]] std::uint32_t run() const {
+    return attempts & run_mark ? attempts % outside_mark : 0;
+  }
+
+  /// Records that the handler may have had an effect in another service.
+  void note_outside_effect() { attempts |= attempts & run_mark ? outside_mark : 0; }
+  /// An older host does not tell.
+  [[nodiscard]] bool acts_outside() const {
+    return !(attempts & run_mark) || attempts & outside_mark;
+  }
+
   template <class Archive> void serialize(Archive& archive) {
     archive(pause, attempts, is_deferral);
   }
@@ -191,9 +225,6 @@ struct finish_timed {
   using reply = finish::reply;
   std::vector<timed_result> results = {};
 
-  [[nodiscard]] std::pair<finish, reply> as_older(const reply& got) const {
-    return {finish{{results.begin(), results.end()}}, got};
-  }
   template <class Archive> void serialize(Archive& archive) { archive(results); }
 };
 
@@ -223,9 +254,6 @@ struct finish_submitting {
         for (auto& part : understudy::detail::command_group::split(one.command))
           all.push_back(std::move(part));
     return all;
-  }
-  [[nodiscard]] std::pair<finish, finish::reply> as_older(const reply& got) const {
-    return {finish{{results.begin(), results.end()}}, {got.verdicts}};
   }
   template <class Archive> void serialize(Archive& archive) { archive(results); }
 };
@@ -273,14 +301,19 @@ struct claim {
   }
 };
 
-/// Ends the hosts of a node after the event `process_ended`, but only once for each start.
+/// Ends the hosts of a node that refuses connections, but only once for each start. From version 6
+/// on, their slots are doubted as after a silence.
+///
+/// `defers_trials` makes suspect messages wait for the deadline of the old lease. From version 6
+/// on, they wait for `risk_time` instead. A report without a node then extends that wait, or ends
+/// it.
 struct report_end {
   static constexpr structure_version since{2};
   using reply = std::uint64_t; ///< number of hosts that have ended
   member_id node = {};
   log_index through = {};     ///< a host that was introduced after this entry stays
   member_id yields_to = {};   ///< the command has no effect if this node has a host
-  bool defers_trials = false; ///< suspect messages wait for the deadline of the old lease
+  bool defers_trials = false; ///< one more death could lose the data
 
   [[nodiscard]] static report_end of(const understudy::detail::member_silent& what) {
     return {what.who, what.through, {}, what.risks_data};
@@ -290,7 +323,22 @@ struct report_end {
   }
 };
 
-/// Records that a host follows the rules of version 5, and reads its work with `take_guarded`.
+/// A `report_end` that suspects no message which has arrived after `reached`. Suspect messages may
+/// wait for another node, and such a message cannot have caused the end.
+struct report_end_timed {
+  static constexpr structure_version since{6};
+  using reply = report_end::reply;
+  report_end report = {};
+  log_time reached = {}; ///< the newest stamp that the node can have received
+
+  [[nodiscard]] static report_end_timed of(const understudy::detail::member_silent& what) {
+    return {report_end::of(what), what.reached.value_or(log_time{interval::max()})};
+  }
+  template <class Archive> void serialize(Archive& archive) { archive(report, reached); }
+};
+
+/// Records that a host follows the rules of version 5. From version 6 on, `introduce` does that
+/// too.
 struct enlist {
   static constexpr structure_version since{5};
   using reply = bool; ///< false: the lease has ended

@@ -59,6 +59,9 @@ public:
   /// Returns true if the message has a key, and has not ended.
   [[nodiscard]] bool is_open(mail::message_number id) const { return open_.contains(id); }
 
+  /// Returns null unless `is_open(id)`.
+  [[nodiscard]] const key* key_of(mail::message_number id) const { return open_.find_value(id); }
+
   /// Returns the lowest key whose name is not below `from`.
   [[nodiscard]] std::optional<key> next(const mail::address& from) const {
     const auto found = records_.lower_bound({from, {}});
@@ -118,6 +121,23 @@ public:
     ends_.move(which, one.ended, std::nullopt);
     open_.erase(one.id);
     records_.erase(which);
+  }
+
+  /// Deletes the replies of a batch of keys, from the end time `from` on. Returns the time of the
+  /// next key, or 0. A batch ends only between two times.
+  std::uint64_t drop_replies(std::uint64_t from) {
+    const auto& all = ends_.order();
+    log_time last{interval{static_cast<interval::rep>(std::min<std::uint64_t>(from, INT64_MAX))}};
+    std::size_t count = 0;
+    for (auto next = all.lower_bound({last, {}}); next != all.end(); last = (next++)->first) {
+      if (++count > 8 * mail::batch_max && next->first > last)
+        return static_cast<std::uint64_t>(next->first.since_founding.count());
+      if (const auto size = find(next->second)->reply.size(); size > 0) {
+        mail::drop_reply(records_.at(next->second).error, records_.at(next->second).reply);
+        bytes_ -= size;
+      }
+    }
+    return 0;
   }
 
   /// Rounds up, so that a stream of keys needs few ticks.

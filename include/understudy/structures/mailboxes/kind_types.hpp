@@ -10,6 +10,7 @@
 #include <understudy/structures/mailboxes/kind_census.hpp>
 #include <understudy/structures/mailboxes/layout_table.hpp>
 #include <understudy/wire/layout.hpp>
+#include <understudy/wire/versioned.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -18,6 +19,18 @@
 #include <utility>
 
 namespace understudy::structures::detail {
+
+/// Encodes the fields of a state up to `version`: of `recorded`, or else of the initial state.
+/// Returns no bytes if that fails.
+using initial_encoder = bytes (*)(const bytes* recorded, std::uint32_t version);
+
+template <class K> bytes encode_initial(const bytes* recorded, std::uint32_t version) try {
+  return wire::encode_layered(recorded ? wire::decode_layered<K>(recorded->view(), "state").value()
+                                       : K{},
+                              {.used = version, .order = wire::item_order::sorted});
+} catch (...) {
+  return {};
+}
 
 /// One kind in this build.
 struct kind_types {
@@ -33,6 +46,46 @@ struct kind_types {
   std::uint32_t since;
   std::uint32_t known; ///< the version of this kind, or of its host
   std::size_t messages;
+  initial_encoder initial = nullptr; ///< only a host has it
+  bytes first_initial = {};          ///< at the start of the host
+
+  /// The record of the initial state is a row beside that of the kind.
+  [[nodiscard]] std::string initial_row() const { return name + '/'; }
+
+  /// Returns false for an initial state that comes from a clock, or is random.
+  [[nodiscard]] bool has_fixed_initial() const {
+    return initial && !first_initial.empty() && initial(nullptr, known) == first_initial;
+  }
+
+  [[nodiscard]] understudy::detail::recorded_layout initial_in(std::uint32_t version) const {
+    auto state = initial(nullptr, version);
+    return {version, digest_of(state.view()) | 1, std::move(state)};
+  }
+
+  /// Fails if the actors without a stored state would change. A handler stores none while the
+  /// state equals the initial one.
+  [[nodiscard]] expected<void> check_initial(const mail::layouts_by_kind& recorded) const {
+    const auto found = recorded.find(initial_row());
+    if (found == recorded.end() || types.overrides || !has_fixed_initial()
+        || initial(&found->second.types, found->second.version)
+               == initial(nullptr, found->second.version))
+      return {};
+    return fail(errc::version_unsupported,
+                "kind " + name
+                    + ": this build has other initial values, which would change each actor that "
+                      "has kept the old ones. Restore them, and set the new values in a handler. "
+                      "To change those actors, start each node once with --accept-types");
+  }
+
+  /// Works like `build_types::check_clocks`. A sender's record counts as none.
+  [[nodiscard]] expected<std::string> check_clocks(const mail::layouts_by_kind& recorded) const {
+    const understudy::detail::recorded_layout nothing;
+    const auto found = recorded.find(name);
+    const bool has_record = found != recorded.end() && !layout_table::is_provisional(found->second);
+    return types.check_clocks(has_record                                     ? &found->second
+                              : kind_census::in(recorded).of(name).is_stored ? nullptr
+                                                                             : &nothing);
+  }
 
   /// Returns the `layout_draft` of this kind in `version`, for a member of `machine`.
   ///

@@ -8,9 +8,11 @@
 /// use. Otherwise each file with named actors would take twice as long to read its headers.
 
 #include <understudy/containers/cow_map.hpp>
+#include <understudy/core/tools/cut_text.hpp>
 #include <understudy/structures/mailboxes/answer_table.hpp>
 #include <understudy/structures/mailboxes/change_table.hpp>
 #include <understudy/structures/mailboxes/idempotency_table.hpp>
+#include <understudy/structures/mailboxes/journal_table.hpp>
 #include <understudy/structures/mailboxes/layout_table.hpp>
 #include <understudy/structures/mailboxes/message_table.hpp>
 #include <understudy/structures/mailboxes/replacement_table.hpp>
@@ -38,7 +40,7 @@ struct newest_claim {
 };
 
 template <class = void> struct lazy_mail_store {
-  static constexpr std::uint32_t format_max = 5;
+  static constexpr std::uint32_t format_max = 6;
 
   std::uint32_t format = 1;  ///< the version of `mailboxes` that is in use
   std::uint32_t version = 1; ///< of the kinds
@@ -67,6 +69,8 @@ template <class = void> struct lazy_mail_store {
   replacement_table replaced;
   std::uint64_t pause_placement = 0; ///< the placement with the newest change of the pauses
 
+  journal_table journal; ///< from version 6 on
+
   std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
   /// See `mail::list_void_results`. No snapshot has them, so no command may depend on them.
   cow_map<std::pair<log_index, mail::turn_number>, mail::list_void_results::item> void_results;
@@ -74,6 +78,12 @@ template <class = void> struct lazy_mail_store {
   void use_format(std::uint32_t next) {
     format = next;
     messages.use_format(format);
+  }
+
+  /// Shortens a text for the state. Before version 6, the cut could split a character.
+  [[nodiscard]] std::string cut_reason(std::string_view text) const {
+    return format >= 6 ? understudy::detail::cut_text(text, mail::reason_bytes_max)
+                       : std::string{text.substr(0, mail::reason_bytes_max)};
   }
 
   /// Returns true until the first host joins. Its version is then in use.
@@ -85,7 +95,8 @@ template <class = void> struct lazy_mail_store {
   }
 
   [[nodiscard]] std::uint64_t total_bytes() const {
-    return state_bytes + messages.total_bytes() + answers.total_bytes() + inner_keys.usage().bytes;
+    return state_bytes + messages.total_bytes() + answers.total_bytes() + inner_keys.usage().bytes
+           + journal.total_bytes();
   }
 
   /// Returns the space for handlers, which must drain their mailboxes when senders are refused.
@@ -109,8 +120,28 @@ template <class = void> struct lazy_mail_store {
     return holds_slot && is_first;
   }
 
+  /// Returns how many of the oldest messages wait until the cluster could survive another death.
+  [[nodiscard]] std::uint64_t deferred_trials() const {
+    std::uint64_t count = 0;
+    auto next = messages.first().begin();
+    for (auto left = takeovers.risk_due() ? mail::batch_max : 0;
+         left > 0 && next != messages.first().end(); --left, ++next) {
+      const auto& name = next->second.what.to;
+      const auto& slot = slots.of(name);
+      if (takeovers.defers_trials_of(slot.owner)
+          && (next->second.is_suspect || next->first <= slot.suspect_through || is_on_trial(name)))
+        ++count;
+    }
+    return count;
+  }
+
   [[nodiscard]] bool is_on_trial(const mail::address& name) const {
-    return format >= 5 && messages.has_fatal(name);
+    return messages.is_on_trial(name);
+  }
+
+  /// Returns true if the host follows the rules of version 5. In version 6, no older host can join.
+  [[nodiscard]] bool is_enlisted(holder_id host) const {
+    return takeovers.is_enlisted(host) || (format >= 6 && takeovers.is_introduced(host));
   }
 
   // -- states -------------------------------------------------------------------------------------
@@ -160,6 +191,49 @@ template <class = void> struct lazy_mail_store {
     return (newest ? newest->placement : 0) >= pause_placement;
   }
 
+  // -- the requests of handlers -------------------------------------------------------------------
+
+  /// Returns true if a message has made a request that only its own result may leave behind.
+  [[nodiscard]] bool is_bound(mail::message_number id) const {
+    return !journal.of(id, &journal_step::binds).empty();
+  }
+
+  /// Stores the outcome of a message, if a handler has asked for it.
+  void end_request(mail::message_number id, errc error, const bytes& body, request_effect effect,
+                   const applied_at& at) {
+    if (const auto* which = inner_keys.key_of(id)) {
+      journal.end(*which, effect);
+      inner_keys.end(id, error, body, at.stamp);
+    }
+  }
+
+  /// Has no effect if the request may have begun.
+  void withdraw(const journal_step& open, const applied_at& at) {
+    if (!messages.is_unread(open.what.to, open.id))
+      return;
+    // A handler may pass this text on to its caller, so it has no name.
+    const bytes why{"the actor has not begun the request in time, so it is withdrawn"};
+    answer(messages.take_unread(open.what.to, open.id, at), errc::timed_out, why, at);
+    end_request(open.id, errc::timed_out, why, request_effect::none, at);
+  }
+
+  void withdraw_requests(mail::message_number asking, const applied_at& at) {
+    for (const auto& one : journal.of(asking, &journal_step::is_open))
+      withdraw(one.second, at);
+  }
+
+  void erase_step(const journal_table::key& which) {
+    journal.erase(which);
+    inner_keys.erase(which);
+  }
+
+  /// Lets the next attempt ask afresh after the last request that counts.
+  void trim_journal(mail::message_number asking) {
+    for (auto all = journal.of(asking, [](const auto&) { return true; });
+         !all.empty() && !all.back().second.counts(); all.pop_back())
+      erase_step(all.back().first);
+  }
+
   // -- the end of a message -----------------------------------------------------------------------
 
   /// Answers the callers that wait for a message now.
@@ -172,11 +246,11 @@ template <class = void> struct lazy_mail_store {
 
   /// Answers the callers of a consumed message, and keeps its outcome for later repetitions.
   void conclude(const mail::stored_message& ended, errc error, const bytes& body,
-                const applied_at& at) {
+                request_effect effect, const applied_at& at) {
     answer(ended, error, body, at);
     keys.end(ended.id, error, body, at.stamp);
-    if (error == errc::none)
-      inner_keys.end(ended.id, error, body, at.stamp);
+    if (error == errc::none || format >= 6)
+      end_request(ended.id, error, body, effect, at);
     forget(ended.id);
     replaced.remove(ended.what.to);
     if (ended.repeats())
@@ -189,16 +263,29 @@ template <class = void> struct lazy_mail_store {
     if (inner_keys.empty())
       return;
     inner_keys.erase_open(id);
-    const auto asking = std::to_string(id.value);
+    const auto asking = journal_table::name_of(id);
     for (auto key = inner_keys.next(asking); key && key->first == asking;
          key = inner_keys.next(asking))
-      inner_keys.erase(*key);
+      erase_step(*key);
   }
 
   void cancel_timer(const mail::message_table::timer_name& which, const applied_at& at) {
-    for (const auto id : {messages.cancel_timer(which, at), messages.drop_spent_tick(which)})
-      if (id.value != 0)
-        forget(id);
+    for (const auto id : messages.messages_of(which)) {
+      withdraw_requests(id, at);
+      if (!must_stay(which.first, id)) {
+        forget(messages.take_of_timer(which, id, at).id);
+        continue;
+      }
+      if (!messages.aside().contains(id))
+        messages.put_aside({messages.take_of_timer(which, id, at), "it has made a request"});
+      messages.mark_canceled(id);
+    }
+  }
+
+  /// Returns true if only an operator may drop the message of a timer. Two deaths keep its name on
+  /// trial.
+  [[nodiscard]] bool must_stay(const mail::address& name, mail::message_number id) const {
+    return is_bound(id) || (format >= 6 && messages.has_ended_hosts(name, id));
   }
 
   [[nodiscard]] static std::string label_of(const mail::stored_message& one) {
@@ -206,21 +293,26 @@ template <class = void> struct lazy_mail_store {
   }
 
   [[nodiscard]] static bytes aside_text(const mail::stored_message& one, const std::string& why) {
-    return bytes{label_of(one) + " is set aside, because " + why};
+    return bytes{label_of(one) + cause_text::is_aside + why};
   }
 
   /// The outcome is unknown, because an operator may revive the message.
-  void set_aside(mail::stored_message message, const std::string& why, const applied_at& at) {
+  void set_aside(mail::stored_message message, const std::string& why, const applied_at& at,
+                 cause of = cause::none) {
     answer(message, errc::outcome_unknown, aside_text(message, why), at);
     message.caller = {};
     if (message.repeats()) {
-      forget(messages.drop_spent_tick({message.what.to, message.timer}));
+      const mail::message_table::timer_name which{message.what.to, message.timer};
+      // Version 6 can keep many ticks. Their successors have already judged the older ones.
+      for (const auto id : format >= 6 ? messages.last_spent(which) : messages.messages_of(which))
+        if (messages.aside().contains(id) && !must_stay(which.first, id))
+          forget(messages.take_of_timer(which, id, at).id);
       messages.continue_timer(message, at);
       message.is_spent = true;
     }
-    if (format >= 5 && why.starts_with(mail::two_deaths))
+    if (format == 5 && is_second_death(of))
       message.leave_timer(); // a handler that renews the timer must not end the trial of its name
-    messages.put_aside({std::move(message), why});
+    messages.put_aside({std::move(message), why}, of);
   }
 
   mail::verdict set_aside(mail::turn_number turn, const std::string& why, const applied_at& at) {
@@ -261,6 +353,11 @@ template <class = void> struct lazy_mail_store {
       messages.serialize_pauses(archive);
       takeovers.serialize_doubts(archive);
       archive(inner_keys, replaced, pause_placement);
+    }
+    if (marked & mark_of(6)) {
+      takeovers.serialize_causes(archive);
+      messages.serialize_marks(archive);
+      archive(journal);
     }
     if constexpr (Archive::is_loading::value) {
       state_bytes = marked & (mark_of(format_max) - 1);

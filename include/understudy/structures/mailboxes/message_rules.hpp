@@ -4,9 +4,11 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/structures/mailboxes/journal_rules.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
 
 #include <algorithm>
@@ -28,21 +30,25 @@ namespace understudy::structures::detail {
   if (auto bad = check_size(what, data.data.size(), limit_name, limit))
     return fail(errc::too_large, std::move(*bad));
   if (data.version > in.version && !in.is_new())
-    return fail(errc::version_not_in_use, std::string{what}
-                                              + understudy::detail::version_refusal::needs
+    return fail(errc::version_not_in_use, std::string{what} + cause_text::needs
                                               + std::to_string(data.version)
-                                              + understudy::detail::version_refusal::needs_raise);
+                                              + cause_text::needs_raise);
   return {};
 }
 
+[[nodiscard]] inline complaint check_address(const mail_store& in, const mail::address& to) {
+  if (in.format >= 6 && mail::lacks_name(to))
+    return mail::empty_name_text(to);
+  return check_range("the size of kind and name", to.size(), 1, mail::address_bytes_max);
+}
+
 [[nodiscard]] inline expected<void> check_letter(const mail_store& in, const mail::letter& what) {
-  if (auto bad
-      = check_range("the size of kind and name", what.to.size(), 1, mail::address_bytes_max))
+  if (auto bad = check_address(in, what.to))
     return fail(errc::rejected, std::move(*bad));
   if (auto bad = check_duration("delay", what.delay))
     return fail(errc::rejected, std::move(*bad));
-  return check_payload(in, understudy::detail::version_refusal::of_message, what.body,
-                       "message_bytes_max", in.limits.message_bytes_max);
+  return check_payload(in, "a message", what.body, "message_bytes_max",
+                       in.limits.message_bytes_max);
 }
 
 /// A state may shrink above a lowered limit.
@@ -84,7 +90,7 @@ struct timer_order {
   if (r.timers.empty())
     return {};
   auto keys = r.erases ? std::set<std::string_view>{} : in.messages.timer_keys(r.of.name);
-  if (const auto& ended = in.messages.first().at(r.of.turn); !ended.repeats())
+  if (const auto& ended = in.messages.first().at(r.of.turn); ended.period == interval{0})
     keys.erase(ended.timer);
   for (const auto& [one, period] : timer_orders(in, r)) {
     if (auto bad
@@ -104,7 +110,11 @@ struct timer_order {
 
 [[nodiscard]] inline expected<void> check_result(const mail_store& in,
                                                  const mail::timed_result& r) {
-  const auto sent = r.letters.size() + timer_orders(in, r).size();
+  const auto orders = timer_orders(in, r);
+  std::set<std::string_view> keys; // a timer that is canceled and set again counts once
+  for (const auto& one : orders)
+    keys.insert(one.change.key);
+  const auto sent = r.letters.size() + (in.format >= 6 ? keys.size() : orders.size());
   if (auto bad
       = check_growth("the handler's messages", 0, sent, "letters_max", in.limits.letters_max))
     return fail(errc::too_large, std::move(*bad));
@@ -124,16 +134,15 @@ struct timer_order {
 /// block each other.
 inline expected<mail::message_number> accept_message(mail_store& in, mail::stored_message added,
                                                      const applied_at& at) {
-  using namespace understudy::detail::space_refusal;
   const auto& what = added.what;
   if (auto good = check_letter(in, what); !good)
     return tl::unexpected{std::move(good.error())};
   if (in.messages.is_full(what.to, in.limits.mailbox_max))
-    return fail(errc::overloaded,
-                of_mailbox + what.to + is_full + std::to_string(in.limits.mailbox_max));
+    return fail(errc::overloaded, cause_text::mailbox_of + what.to + cause_text::is_full
+                                      + std::to_string(in.limits.mailbox_max));
   if (auto bad
       = check_growth("bytes", 0, in.total_bytes() + what.size(), "bytes_max", in.limits.bytes_max))
-    return fail(errc::overloaded, (in.format >= 3 ? of_all : "") + *bad);
+    return fail(errc::overloaded, (in.format >= 3 ? cause_text::mailboxes_full : "") + *bad);
   return in.messages.add(std::move(added), at);
 }
 
@@ -145,6 +154,9 @@ inline void change_timers(mail_store& in, const mail::timed_result& r, const app
       in.cancel_timer({name, key}, at);
   }
   for (const auto& [one, period] : timer_orders(in, r)) {
+    if (in.format >= 6 && period > interval{0}
+        && in.messages.repeats({name, one.key}, *one.body, period))
+      continue;
     in.cancel_timer({name, one.key}, at);
     if (one.body)
       in.messages.add({.what = {name, *one.body, one.delay},
@@ -158,12 +170,19 @@ inline void change_timers(mail_store& in, const mail::timed_result& r, const app
 /// Applies the command of a result. Returns false if it is refused.
 using result_submitter = std::function<bool(const bytes& command)>;
 
+/// Discards a result whose handler has ended.
+inline mail::verdict set_result_aside(mail_store& in, mail::turn_number turn,
+                                      const std::string& why, const applied_at& at) {
+  in.note_void(turn, "its message is set aside, because " + why, at);
+  if (in.format >= 6)
+    in.messages.mark_suspect(turn, false);
+  return in.set_aside(turn, why, at);
+}
+
 inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
                                    const applied_at& at, const result_submitter& submit) {
-  if (const auto good = check_result(in, r); !good) {
-    in.note_void(r.of.turn, "its message is set aside, because " + good.error().detail, at);
-    return in.set_aside(r.of.turn, good.error().detail, at);
-  }
+  if (const auto good = check_result(in, r); !good)
+    return set_result_aside(in, r.of.turn, good.error().detail, at);
   const auto& first = in.messages.first().at(r.of.turn);
   const auto& name = r.of.name;
   const auto before = mail_store::size_of(name, in.states.find_value(name));
@@ -188,9 +207,11 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
   const auto message = in.messages.consume(r.of.turn, at);
   if (r.erases || r.state)
     in.store_state(name, r.erases ? nullptr : &*r.state, at);
-  in.conclude(message, errc::none, r.reply, at);
+  const bool is_asked = in.inner_keys.is_open(message.id);
+  in.conclude(message, errc::none, r.reply,
+              is_asked ? effect_of(in, r, message.id) : request_effect::lasting, at);
   for (const auto& one : r.letters)
-    in.messages.add({one}, at);
+    in.messages.add({one, {}, in.format >= 6 ? mail::stored_message::from_handler : ticket{}}, at);
   change_timers(in, r, at);
   return mail::verdict::done;
 }
@@ -209,16 +230,29 @@ inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, c
     in.note_void(r.of.turn, "its attempt had already ended", at);
     return mail::verdict::outdated;
   }
+  const auto turn = r.of.turn;
+  if (r.how == mail::ending::handled || r.how == mail::ending::refused)
+    if (const auto why = objection_to(in, r, at))
+      return set_result_aside(in, turn, *why, at);
   if (r.how == mail::ending::handled)
     return commit_result(in, r, at, submit);
-  const auto turn = r.of.turn;
-  const std::string reason{r.reply.text().substr(0, mail::reason_bytes_max)};
+  const auto reason = in.cut_reason(r.reply.text());
   if (r.how == mail::ending::refused) {
-    in.conclude(in.messages.consume(turn, at), errc::rejected, bytes{reason}, at);
+    if (in.format >= 6
+        && in.messages.first().at(turn).request == mail::stored_message::from_handler)
+      return set_result_aside(in, turn, "another actor has sent it, and it was refused: " + reason,
+                              at);
+    in.conclude(in.messages.consume(turn, at), errc::rejected, bytes{reason}, request_effect::none,
+                at);
     return mail::verdict::done;
   }
-  if (in.format >= 3)
+  const bool is_cut_short = in.format >= 6 && r.again.is_cut_short();
+  if (const auto circle = is_cut_short ? circle_of(in, r.of.name) : ""; !circle.empty())
+    return in.set_aside(turn, "it waits for " + circle + ": use me.send in one of them", at);
+  if (in.format >= 3 && !is_cut_short)
     in.messages.mark_suspect(turn, false); // its host has survived it
+  if (!is_cut_short)                       // otherwise the next attempt continues this one
+    in.trim_journal(in.messages.first().at(turn).id);
   if (r.how == mail::ending::too_large)
     return in.set_aside(turn, reason, at);
   const auto attempts = std::min(r.again.attempts, mail::stored_message::tick_follows);

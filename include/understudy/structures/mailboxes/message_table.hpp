@@ -6,6 +6,7 @@
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/containers/cow_set.hpp>
+#include <understudy/core/causes.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>
 #include <understudy/structures/mailboxes/pause_table.hpp>
@@ -60,12 +61,14 @@ public:
 
   [[nodiscard]] const detail::pause_table& pauses() const { return pauses_; }
 
-  /// Returns true if the name has a message that is set aside for two deaths.
-  [[nodiscard]] bool has_fatal(const address& name) const {
-    if (fatal_.empty())
+  /// Returns true if messages that are set aside for two deaths put the name on trial. From version
+  /// 6 on, one message does so only if it ran alone.
+  [[nodiscard]] bool is_on_trial(const address& name) const {
+    if (deaths_.empty() || format_ < 5)
       return false;
-    const auto found = fatal_.lower_bound({name, {}});
-    return found != fatal_.end() && found->first == name;
+    auto found = deaths_.lower_bound({name, {}});
+    const auto is_own = [&] { return found != deaths_.end() && found->first.first == name; };
+    return is_own() && (format_ < 6 || found->second || (++found, is_own()));
   }
 
   /// See `salt_table::of`.
@@ -77,6 +80,12 @@ public:
   void offer_salt(holder_id random, const applied_at& at) {
     if (format_ >= 4)
       salts_.offer(random, {numbers_.last() + 1}, at);
+  }
+
+  /// Gives the next messages another salt.
+  void renew_salt(const applied_at& at) {
+    if (format_ >= 4)
+      salts_.advance({numbers_.last() + 1}, at, true);
   }
 
   /// Returns the lowest name with any message that is not below `from`.
@@ -151,12 +160,8 @@ public:
     if (format_ >= 4)
       salts_.advance({numbers_.last() + 1}, at);
     const auto id = added.id = {numbers_.draw(at)};
-    if (const auto due = at.stamp + added.what.delay; due > at.stamp) {
-      count_outside(added, due);
-      delayed_.insert_or_assign({due, id}, std::move(added));
-    } else {
-      append(std::move(added), at);
-    }
+    const auto due = at.stamp + added.what.delay;
+    put(std::move(added), due, at);
     return id;
   }
 
@@ -200,11 +205,45 @@ public:
       const auto next = std::as_const(later_).lower_bound({name, 0});
       discount_later(box, next->first.second, next->second);
       box.turn = put_first(next->second, at);
+      if (is_first_place(next->second.id, next->first.second))
+        hide_if_paused(name, box.turn);
       later_.erase(next);
     } else {
       boxes_.erase(name);
     }
     return message;
+  }
+
+  /// Returns true if a message is in its mailbox, and no host can ever have read it.
+  [[nodiscard]] bool is_unread(const address& name, message_number id) const {
+    const auto* later = later_.find_value({name, id.value + 1});
+    const auto turn = mailbox_of(name).turn;
+    return later ? later->id == id : hidden_.contains(turn) && first_.at(turn).id == id;
+  }
+
+  /// `is_unread` must hold.
+  stored_message take_unread(const address& name, message_number id, const applied_at& at) {
+    return take_from(name, id, id.value + 1, at);
+  }
+
+  /// Returns true if the message that `take_last` would return `is_unread`.
+  [[nodiscard]] bool ends_unread(const address& name) const {
+    const auto box = mailbox_of(name);
+    if (box.size == 0 || count_held(name, 1) != std::pair<std::uint64_t, std::uint64_t>{})
+      return false;
+    return box.size == 1
+               ? hidden_.contains(box.turn)
+               : is_unread(name, std::prev(later_.upper_bound({name, UINT64_MAX}))->second.id);
+  }
+
+  /// Calls `more(message, due)` for the delayed messages of a name after an id, until it returns
+  /// false.
+  template <class More>
+  void visit_delayed(const address& name, message_number after, More more) const {
+    for (auto i = outside_.upper_bound({name, after});
+         i != outside_.end() && i->first.first == name; ++i)
+      if (i->second && !more(delayed_.at({*i->second, i->first.second}), *i->second))
+        return;
   }
 
   /// Removes the message of a name that would run last, so its mailbox never has a gap.
@@ -228,7 +267,13 @@ public:
     if (const auto one = std::find_if(later_.cbegin(), later_.cend(), has_id); one != later_.cend())
       return take_later(address{one->first.first}, one->first.second);
     const auto one = std::find_if(delayed_.cbegin(), delayed_.cend(), has_id);
-    return one != delayed_.cend() ? std::optional{take_delayed(one->first)} : std::nullopt;
+    if (one == delayed_.cend())
+      return std::nullopt;
+    const auto due = one->first.first;
+    auto message = take_delayed(one->first);
+    if (format_ >= 6)
+      message.resumes = due;
+    return message;
   }
 
   // -- pauses -------------------------------------------------------------------------------------
@@ -260,26 +305,60 @@ public:
     return timers_.at(which).period;
   }
 
-  /// Removes the message of a timer, wherever it is. Returns its id, or 0.
-  message_number cancel_timer(const timer_name& which, const applied_at& at) {
-    const auto* found = timers_.find_value(which);
-    if (!found)
-      return {};
-    const auto& name = which.first;
-    const auto id = found->id;
-    if (outside_.contains({name, id}))
-      take_outside(name, id);
-    else if (later_.contains({name, found->place}))
-      take_later(name, found->place);
-    else
-      consume(mailbox_of(name).turn, at);
-    return id;
+  /// Returns the lowest name with a timer that is not below `from`.
+  [[nodiscard]] std::optional<address> next_with_timer(const address& from) const {
+    const auto found = timers_.lower_bound({from, {}});
+    return found != timers_.end() ? std::optional{found->first.first} : std::nullopt;
   }
 
-  /// Removes the tick of a periodic timer that is set aside. Returns its id, or 0.
-  message_number drop_spent_tick(const timer_name& which) {
-    const auto* found = spent_ticks_.find_value(which);
-    return found ? take_aside(*found)->id : message_number{};
+  /// Returns true if this periodic timer runs with that message and that period.
+  [[nodiscard]] bool repeats(const timer_name& which, const payload& body, interval period) const {
+    const auto* found = timers_.find_value(which);
+    return found && found->period == period && found->body == body.data;
+  }
+
+  /// Returns the messages of a timer: its spent ticks, and then the one that has yet to run.
+  [[nodiscard]] std::vector<message_number> messages_of(const timer_name& which) const {
+    std::vector<message_number> all;
+    for (auto i = spent_ticks_.lower_bound({which, {}});
+         i != spent_ticks_.end() && i->first.first == which; ++i)
+      all.push_back(i->first.second);
+    if (const auto* found = timers_.find_value(which))
+      all.push_back(found->id);
+    return all;
+  }
+
+  /// Returns the newest spent tick of a timer, if it has one.
+  [[nodiscard]] std::vector<message_number> last_spent(const timer_name& which) const {
+    auto last = spent_ticks_.upper_bound({which, {UINT64_MAX}});
+    if (last == spent_ticks_.begin() || (--last)->first.first != which)
+      return {};
+    return {last->first.second};
+  }
+
+  /// Removes one of `messages_of(which)`, wherever it is.
+  stored_message take_of_timer(const timer_name& which, message_number id, const applied_at& at) {
+    const auto* spent = spent_ticks_.find_value({which, id});
+    return take_from(which.first, id, spent ? *spent : timers_.find_value(which)->place, at);
+  }
+
+  /// Parts a message that is set aside from its timer. It can then only be erased.
+  void mark_canceled(message_number id) {
+    constexpr std::string_view note = ". Its timer was canceled, so it can only be erased";
+    auto& one = aside_.at(id);
+    discount(one.message);
+    one.message.leave_timer();
+    count(one.message);
+    one.reason += note;
+    bytes_ += note.size();
+    one.space = 0;
+    need_space_.erase(id);
+    canceled_.insert(id);
+  }
+
+  /// Returns true if a message is set aside for two deaths.
+  [[nodiscard]] bool has_ended_hosts(const address& name, message_number id) const {
+    return deaths_.contains({name, id});
   }
 
   /// Adds the first tick after now, in the rhythm of a tick that has left the table.
@@ -296,8 +375,8 @@ public:
   // -- messages that are set aside ----------------------------------------------------------------
 
   /// Takes the result of `consume`.
-  void put_aside(const aside_message& added) {
-    count_aside(added);
+  void put_aside(const aside_message& added, detail::cause why = {}) {
+    count_aside(added, why);
     aside_.insert_or_assign(added.message.id, added);
   }
 
@@ -310,22 +389,24 @@ public:
     discount(message);
     outside_.erase({message.what.to, id});
     need_space_.erase(id);
-    fatal_.erase({message.what.to, id});
+    deaths_.erase({message.what.to, id});
+    canceled_.erase(id);
     aside_.erase(id);
     return message;
   }
 
-  /// A spent tick returns as an ordinary message, because its timer has a later tick.
+  /// A spent tick does not continue its timer, which has a later tick.
   bool revive(message_number id, const applied_at& at) {
     const bool has_failed = !need_space_.contains(id);
-    auto message = take_aside(id);
+    auto message = canceled_.contains(id) ? std::nullopt : take_aside(id);
     if (!message)
       return false;
     if (has_failed)
       message->deferrals = message->attempts = 0;
-    if (message->is_spent)
+    if (message->is_spent && format_ < 6)
       message->leave_timer();
-    append(std::move(*message), at);
+    const auto due = std::exchange(message->resumes, {});
+    put(std::move(*message), due, at);
     return true;
   }
 
@@ -361,7 +442,7 @@ public:
     }
     for (const auto& [id, one] : aside()) {
       require(id == one.message.id);
-      count_aside(one);
+      count_aside(one, detail::cause_of(one.reason)); // before version 6, only the text has it
     }
   }
 
@@ -384,16 +465,46 @@ public:
         index_arrivals(one.first);
   }
 
+  /// Version 6 has added the marks of messages that are set aside or hidden.
+  template <class Archive> void serialize_marks(Archive& archive) {
+    archive(deaths_, canceled_, hidden_);
+    if constexpr (Archive::is_loading::value)
+      for (const auto turn : std::as_const(hidden_))
+        require(first_.contains(turn));
+    if constexpr (Archive::is_loading::value)
+      for (const auto& one : std::as_const(deaths_))
+        require(outside_.contains(one.first) && aside_.contains(one.first.second));
+  }
+
 private:
   struct timer {
     message_number id = {};
     std::uint64_t place = 0; ///< at which it has entered `later_`
     interval period{0};
+    bytes body = {}; ///< only of a periodic timer
   };
+
+  /// Returns true if a message has had this place or turn since its arrival, without a delay.
+  [[nodiscard]] static bool is_first_place(message_number id, std::uint64_t place) {
+    return place == id.value + 1;
+  }
 
   static void require(bool is_in_place) {
     if (!is_in_place)
       throw wire::malformed{"a message is stored in the wrong place"};
+  }
+
+  void put(stored_message message, log_time due, const applied_at& at) {
+    if (due <= at.stamp)
+      return append(std::move(message), at);
+    count_outside(message, due);
+    const auto id = message.id;
+    delayed_.insert_or_assign({due, id}, std::move(message));
+  }
+
+  void hide_if_paused(const address& name, turn_number turn) {
+    if (format_ >= 6 && pauses_.of(name))
+      hidden_.insert(turn);
   }
 
   void append(stored_message message, const applied_at& at) {
@@ -402,7 +513,10 @@ private:
     auto& box = boxes_[message.what.to];
     if (++box.size == 1) {
       count(message);
+      const auto id = message.id;
       box.turn = put_first(std::move(message), at);
+      if (!pauses_.all().empty() && is_first_place(id, box.turn.value))
+        hide_if_paused(first().at(box.turn).what.to, box.turn);
     } else {
       std::pair place{message.what.to, numbers_.draw(at)};
       count_later(box, place.second, message);
@@ -429,6 +543,7 @@ private:
     auto message = std::move(found->second);
     first_.erase(found);
     claimed_.erase(turn);
+    hidden_.erase(turn);
     arrivals_.erase({message.arrived, turn});
     if (message.pauses())
       resumptions_.move(turn, std::exchange(message.resumes, {}), std::nullopt);
@@ -458,6 +573,15 @@ private:
     return due ? take_delayed({*due, id}) : take_aside(id);
   }
 
+  /// `place` is that at which the message has entered `later_`, if it has.
+  stored_message take_from(const address& name, message_number id, std::uint64_t place,
+                           const applied_at& at) {
+    if (outside_.contains({name, id}))
+      return take_outside(name, id).value();
+    return later_.contains({name, place}) ? take_later(name, place)
+                                          : consume(mailbox_of(name).turn, at);
+  }
+
   // -- derived data -------------------------------------------------------------------------------
 
   void index_first(turn_number turn, const stored_message& added) {
@@ -474,27 +598,31 @@ private:
          && (of.is_prefix ? box->first.starts_with(of.name) : box->first == of.name);
          ++box) {
       const std::pair arrival{first().at(box->second.turn).arrived, box->second.turn};
-      if (pauses_.of(box->first))
+      if (pauses_.of(box->first)) {
         arrivals_.erase(arrival);
-      else
+      } else {
         arrivals_.insert(arrival);
+        hidden_.erase(arrival.second);
+      }
     }
   }
 
   void count(const stored_message& added, std::uint64_t place = 0) {
     bytes_ += added.size();
     if (added.is_spent)
-      require(spent_ticks_.try_emplace({added.what.to, added.timer}, added.id).second);
+      require(spent_ticks_.try_emplace({{added.what.to, added.timer}, added.id}, place).second);
     else if (!added.timer.empty())
-      require(
-          timers_.try_emplace({added.what.to, added.timer}, timer{added.id, place, added.period})
-              .second);
+      require(timers_
+                  .try_emplace({added.what.to, added.timer},
+                               timer{added.id, place, added.period,
+                                     added.repeats() ? added.what.body.data : bytes{}})
+                  .second);
   }
 
   void discount(const stored_message& removed) {
     bytes_ -= removed.size();
     if (removed.is_spent)
-      spent_ticks_.erase({removed.what.to, removed.timer});
+      spent_ticks_.erase({{removed.what.to, removed.timer}, removed.id});
     else if (!removed.timer.empty())
       timers_.erase({removed.what.to, removed.timer});
   }
@@ -521,13 +649,14 @@ private:
     outside_.insert_or_assign({added.what.to, added.id}, due);
   }
 
-  void count_aside(const aside_message& added) {
+  void count_aside(const aside_message& added, detail::cause why) {
     count_outside(added.message, std::nullopt);
     bytes_ += added.reason.size();
     if (added.space > 0)
       need_space_.insert(added.message.id);
-    if (added.reason.starts_with(two_deaths))
-      fatal_.emplace(added.message.what.to, added.message.id);
+    if (is_second_death(why))
+      deaths_.insert_or_assign({added.message.what.to, added.message.id},
+                               why == detail::cause::two_deaths);
   }
 
   std::uint32_t format_ = 1;
@@ -539,14 +668,17 @@ private:
   cow_set<turn_number> claimed_;
   detail::salt_table salts_;
   detail::pause_table pauses_;
+  /// The messages that are set aside for two deaths. True: it ran alone.
+  cow_map<std::pair<address, message_number>, bool> deaths_;
+  cow_set<message_number> canceled_; ///< see `mark_canceled`
+  cow_set<turn_number> hidden_;      ///< first messages whose names were paused for all their turn
 
   // Derived from the messages.
   cow_map<address, mailbox> boxes_; ///< only those with a message
   /// The messages outside their mailboxes: delayed until a time, or set aside.
   cow_map<std::pair<address, message_number>, std::optional<log_time>> outside_;
   cow_map<timer_name, timer> timers_;
-  cow_map<timer_name, message_number> spent_ticks_;
-  cow_set<std::pair<address, message_number>> fatal_;
+  cow_map<std::pair<timer_name, message_number>, std::uint64_t> spent_ticks_; ///< with their places
   cow_set<std::pair<log_time, turn_number>> arrivals_;
   cow_map<std::uint64_t, address> presses_;
   deadline_index<turn_number> resumptions_;

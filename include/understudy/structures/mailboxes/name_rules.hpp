@@ -5,6 +5,7 @@
 /// Lists, describes and erases the names of `mailboxes`.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/structures/mailboxes/journal_rules.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
 
@@ -105,14 +106,13 @@ inline bool erase_state(mail_store& in, const mail::address& name, const applied
     return false;
   in.store_state(name, nullptr, at);
   in.replaced.remove(name);
-  if (const auto host = in.slots.of(name).owner;
-      host && in.takeovers.of(host).introduced == log_index{})
+  if (const auto host = in.slots.of(name).owner; host && !in.takeovers.is_introduced(host))
     in.slots.replace_token(name, at);
   return true;
 }
 
 inline mail::erase_names::reply erase_some(mail_store& in, const mail::erase_names& c,
-                                           const applied_at& at) {
+                                           request_list& told, const applied_at& at) {
   const auto target = with_kind(c.kind, c.name);
   const auto slash = target.find('/');
   if (c.is_prefix && !c.allows_all && (slash == std::string::npos || slash + 1 == target.size()))
@@ -121,16 +121,22 @@ inline mail::erase_names::reply erase_some(mail_store& in, const mail::erase_nam
   std::uint64_t keys = 0;
   for (auto name = next_name(in, target, c.from); name && (c.is_prefix || *name == target);
        name = next_name(in, target, *name)) {
-    if (std::max({done.states, done.messages, keys}) >= mail::batch_max)
+    if (std::max({done.states, done.messages, keys}) >= mail::batch_max || told.is_full())
       return {done.states, done.messages, name};
     const bool has_mail = in.messages.mailbox_of(*name).size > 0;
+    const bool is_unread = in.messages.ends_unread(*name);
     if (const auto last = in.messages.take_last(*name, at)) {
       ++done.messages;
       // The handler of a first message may have had an outside effect.
       const bool was_first = has_mail && in.messages.mailbox_of(*name).size == 0;
-      in.answer(*last, was_first ? errc::outcome_unknown : errc::rejected,
-                bytes{*name + " was erased with its messages"}, at);
-      in.forget(last->id);
+      const bool is_doubtful = in.format >= 6 ? !is_unread
+                                                    && (was_first || in.is_bound(last->id)
+                                                        || in.inner_keys.is_open(last->id))
+                                              : was_first;
+      const bool hides_name = in.format >= 6 && in.inner_keys.is_open(last->id); // as in `withdraw`
+      in.answer(*last, is_doubtful ? errc::outcome_unknown : errc::rejected,
+                bytes{(hides_name ? "the actor" : *name) + " was erased with its messages"}, at);
+      abandon(in, *last, is_doubtful, told, at);
     } else if (const auto key = in.keys.next(*name); key && key->first == *name) {
       ++keys;
       in.keys.erase(*key);

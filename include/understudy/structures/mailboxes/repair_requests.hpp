@@ -118,6 +118,25 @@ struct set_state {
   }
 };
 
+/// Cancels the timer with this key, as `named::cancel_timer` does. One step passes at most
+/// `batch_max` names. An empty prefix covers a kind.
+struct cancel_timers {
+  static constexpr structure_version since{6};
+  struct reply {
+    std::uint64_t timers = 0;
+    std::optional<address> rest = {}; ///< the `from` of the next step; none: this was the last
+    template <class Archive> void serialize(Archive& archive) { archive(timers, rest); }
+  };
+  std::string kind = {};
+  std::string name = {};
+  std::string key = {};
+  bool is_prefix = false;
+  address from = {};
+  template <class Archive> void serialize(Archive& archive) {
+    archive(kind, name, key, is_prefix, from);
+  }
+};
+
 // -- searches -------------------------------------------------------------------------------------
 
 /// A `describe_name` with the facts that version 5 has added. It works in each version.
@@ -142,6 +161,30 @@ struct inspect_name {
   std::string kind = {};
   std::string name = {};
   template <class Archive> void serialize(Archive& archive) { archive(kind, name); }
+};
+
+/// Returns the delayed messages and the timers of a name, by their ids. An empty page is the last.
+struct list_delayed {
+  static constexpr structure_version since{6};
+  static constexpr bool idle_ticks = false;
+  struct item {
+    message_number id = {};
+    address to = {};
+    std::string timer = {}; ///< the key; empty for any other message
+    interval left{0};
+    payload body = {};
+    template <class Archive> void serialize(Archive& archive) {
+      archive(id, to, timer, left, body);
+    }
+  };
+  struct reply {
+    std::vector<item> items = {};
+    template <class Archive> void serialize(Archive& archive) { archive(items); }
+  };
+  std::string kind = {};
+  std::string name = {};
+  message_number after = {};
+  template <class Archive> void serialize(Archive& archive) { archive(kind, name, after); }
 };
 
 /// Returns a batch of the stored states, in the order of their addresses.

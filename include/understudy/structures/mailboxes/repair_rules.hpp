@@ -31,7 +31,7 @@ inline bool apply_pause(mail_store& in, const mail::pause_names& c, const applie
       all.size() >= mail::pauses_max && !all.contains(scope))
     refuse("there are already " + std::to_string(mail::pauses_max)
            + " pauses: resume some, or pause a prefix");
-  return in.pause(scope, c.reason.substr(0, mail::reason_bytes_max), at);
+  return in.pause(scope, in.cut_reason(c.reason), at);
 }
 
 inline bool apply_resume(mail_store& in, const mail::resume_names& c, const applied_at& at) {
@@ -50,7 +50,7 @@ inline bool apply_resume(mail_store& in, const mail::resume_names& c, const appl
   for (const auto& one : in.messages.pauses().all())
     found.items.push_back(item_of(one, now));
   for (const auto& [id, host] : in.slots.hosts()) {
-    const bool is_current = in.takeovers.is_enlisted(id);
+    const bool is_current = in.is_enlisted(id);
     if (host.leaves || found.items.empty() || (is_current && in.knows_pauses(id)))
       continue;
     const auto& label = in.takeovers.of(id).origin.label;
@@ -70,7 +70,7 @@ inline bool apply_set_aside(mail_store& in, const mail::set_aside& c, const appl
   if (!message)
     return false;
   in.note_void({}, "", at, message->what.to);
-  const auto reason = c.reason.substr(0, mail::reason_bytes_max);
+  const auto reason = in.cut_reason(c.reason);
   in.set_aside(std::move(*message),
                "an operator has asked for that" + (reason.empty() ? "" : ": " + reason), at);
   return true;
@@ -81,7 +81,7 @@ inline bool apply_set_aside(mail_store& in, const mail::set_aside& c, const appl
 inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_state& c,
                                               const applied_at& at) {
   const auto name = with_kind(c.kind, c.name);
-  refuse_if(check_range("the size of kind and name", name.size(), 1, mail::address_bytes_max));
+  refuse_if(check_address(in, name));
   const auto* before = in.states.find_value(name);
   if (const auto good = check_state(in, name, c.state); !good)
     refuse(good.error().detail);
@@ -104,9 +104,40 @@ inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_st
       in.messages.mark_suspect(box.turn);
     in.messages.renew_turn(box.turn, at);
   }
-  if (slot.owner && !in.takeovers.is_enlisted(slot.owner))
+  if (slot.owner && !in.is_enlisted(slot.owner))
     in.slots.replace_token(name, at);
   return reply;
+}
+
+inline mail::erase_aside::reply apply_erase(mail_store& in, mail::message_number id,
+                                            const applied_at& at) {
+  const auto erased = in.messages.take_aside(id);
+  if (!erased)
+    return {};
+  request_list told{in};
+  if (in.format >= 6) // a request that has waited for space still has its caller
+    in.answer(*erased, errc::outcome_unknown,
+              bytes{"an operator has erased " + mail_store::label_of(*erased)}, at);
+  abandon(in, *erased, true, told, at);
+  if (erased->repeats()) // it has waited for space
+    in.messages.continue_timer(*erased, at);
+  return {true, std::move(told.items)};
+}
+
+inline mail::cancel_timers::reply apply_cancel(mail_store& in, const mail::cancel_timers& c,
+                                               const applied_at& at) {
+  const auto target = with_kind(c.kind, c.name);
+  mail::cancel_timers::reply done;
+  std::size_t names = 0;
+  for (auto name = in.messages.next_with_timer(std::max(target, c.from));
+       name && (c.is_prefix ? name->starts_with(target) : *name == target);
+       name = in.messages.next_with_timer(*name + '\0')) {
+    if (++names > mail::batch_max)
+      return {done.timers, name};
+    done.timers += in.messages.messages_of({*name, c.key}).empty() ? 0U : 1U;
+    in.cancel_timer({*name, c.key}, at);
+  }
+  return done;
 }
 
 // -- searches -------------------------------------------------------------------------------------
@@ -122,6 +153,20 @@ inspection_of(const mail_store& in, const mail::address& name, log_time now) {
     found.pause = item_of(*pause, now);
   found.is_on_trial = in.is_on_trial(name);
   return found;
+}
+
+[[nodiscard]] inline mail::list_delayed::reply
+find_delayed(const mail_store& in, const mail::list_delayed& q, log_time now) {
+  mail::list_delayed::reply page;
+  mail::batch_space space;
+  in.messages.visit_delayed(with_kind(q.kind, q.name), q.after,
+                            [&](const mail::stored_message& one, log_time due) {
+                              page.items.push_back({one.id, one.what.to, one.timer,
+                                                    std::max(due, now) - now, one.what.body});
+                              space.add(one.size());
+                              return !space.is_full();
+                            });
+  return page;
 }
 
 [[nodiscard]] inline mail::list_states::reply find_states(const mail_store& in,

@@ -5,6 +5,7 @@
 /// Defines the requests that all versions of `mailboxes` have. Replicas never decode a `payload`.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
@@ -20,6 +21,15 @@ namespace understudy::structures::mail {
 
 /// The kind and the name of an actor, as in "cart/42".
 using address = std::string;
+
+/// Returns true for an address such as "cart/", which version 6 refuses.
+[[nodiscard]] inline bool lacks_name(const address& to) {
+  return !to.empty() && to.find('/') == to.size() - 1;
+}
+
+[[nodiscard]] inline std::string empty_name_text(const address& to) {
+  return "the name after '" + to + "' is empty";
+}
 
 /// Identifies an accepted message in all its attempts. No id repeats, even after a restore.
 using message_number = counter<struct message_tag>;
@@ -91,6 +101,13 @@ struct answer {
   bytes body = {};
   template <class Archive> void serialize(Archive& archive) { archive(request, error, body); }
 };
+
+/// Deletes a reply or a reason. Its caller still learns whether the message has had its effect.
+inline void drop_reply(errc& error, bytes& body) {
+  if (error == errc::none && !body.empty())
+    error = errc::reply_too_large;
+  body = {};
+}
 
 /// Appends the messages of one caller. Each is accepted or refused by itself.
 struct send {
@@ -296,7 +313,7 @@ struct list_aside {
 
 /// Appends a message that is set aside to its mailbox, with new attempts.
 struct revive {
-  using reply = bool; ///< false: the message is not set aside
+  using reply = bool; ///< false: the message is not set aside, or its timer was canceled
   message_number id = {};
   template <class Archive> void serialize(Archive& archive) { archive(id); }
 };
@@ -350,3 +367,11 @@ private:
 };
 
 } // namespace understudy::structures::mail
+
+namespace understudy::structures::detail {
+
+using understudy::detail::cause;
+using understudy::detail::cause_of;
+namespace cause_text = understudy::detail::cause_text;
+
+} // namespace understudy::structures::detail

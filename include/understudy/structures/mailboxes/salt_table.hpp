@@ -31,8 +31,9 @@ public:
   }
 
   /// Call it before a message gets an id. All earlier ids are below `next`.
-  void advance(mail::message_number next, const applied_at& at) {
-    if (ranges_.empty() || (at.index - seen_ >= mail::restore_gap && ranges_.back().salt != 0))
+  void advance(mail::message_number next, const applied_at& at, bool is_restore = false) {
+    is_restore = is_restore || at.index - seen_ >= mail::restore_gap;
+    if (ranges_.empty() || (is_restore && ranges_.back().salt != 0))
       ranges_.push_back({next});
     seen_ = at.index;
   }

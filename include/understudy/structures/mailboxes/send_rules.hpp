@@ -4,12 +4,15 @@
 /// \file
 /// Takes the batches of callers, and detects a repeated message by its idempotency key.
 
+#include <understudy/core/causes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/message_rules.hpp>
 
+#include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -26,7 +29,8 @@ struct arriving_message {
 [[nodiscard]] inline std::string pause_text(const mail::address& name,
                                             const pause_table::entry& pause) {
   const auto& [scope, record] = pause;
-  return name + " is paused" + (scope.is_prefix ? " with the prefix '" + scope.name + "'" : "")
+  return name + cause_text::is_paused
+         + (scope.is_prefix ? " with the prefix '" + scope.name + "'" : "")
          + (record.reason.empty() ? "" : ": " + record.reason);
 }
 
@@ -71,11 +75,12 @@ inline expected<void> accept_keyed(mail_store& in, arriving_message what, const 
                                    const applied_at& at) {
   if (auto bad = check_range("the size of the idempotency key", key.size(), 1, mail::key_bytes_max))
     return fail(errc::rejected, std::move(*bad));
-  idempotency_table::key which{what.added.what.to, key};
+  const auto& caller = what.added.caller_name; // a key from HTTP cannot have a line feed
+  idempotency_table::key which{what.added.what.to, caller.empty() ? key : caller + '\n' + key};
   const auto digest = digest_of(what.added.what.body.data.view());
   if (const auto* first = in.keys.find(which)) {
     if (first->digest != digest)
-      return fail(errc::rejected, std::string{mail::reused_key} + which.first);
+      return fail(errc::rejected, cause_text::key_reused + which.first);
     answer_repetition(in, in.keys, which, what, at);
     return {};
   }
@@ -89,38 +94,89 @@ inline expected<void> accept_keyed(mail_store& in, arriving_message what, const 
   });
 }
 
+/// Adds what a handler has seen before a request to the journal of its message.
+inline void record_seen(mail_store& in, const std::string& asking, const mail::address& asker,
+                        const mail::request_terms& terms, const applied_at& at) {
+  for (const auto& one : terms.seen)
+    if (const journal_table::key which{asking, one.key}; !in.inner_keys.find(which)) {
+      in.inner_keys.add(which, {.ended = at.stamp, .error = one.error, .reply = one.body});
+      in.journal.add(which, {.asker = asker});
+    }
+}
+
+/// Notes that an attempt has met a request. A host without `terms` cannot mark a request, so each
+/// of its requests may stay.
+inline void record_request(mail_store& in, const journal_table::key& which, mail::letter what,
+                           const mail::asker& by, const mail::request_terms* terms,
+                           const applied_at& at) {
+  const auto& known = *in.inner_keys.find(which);
+  journal_step added{!known.ended                ? request_effect::open
+                     : known.error == errc::none ? request_effect::lasting
+                                                 : request_effect::none,
+                     by.of.name, known.id, std::move(what)};
+  if (terms) {
+    record_seen(in, which.first, by.of.name, *terms, at);
+    if (added.is_open() && terms->limit < duration_max)
+      added.deadline = at.stamp + std::max(terms->limit, interval{0});
+  }
+  in.journal.add(which, std::move(added));
+  in.journal.meet(which, {by.of.turn, by.of.token, terms ? terms->run : 0},
+                  !terms || terms->may_stay);
+}
+
 /// An attempt that has ended may be cut off, and still run. Its request could take effect after a
 /// later attempt has seen a refusal. The request has the space of handlers, which must be able to
 /// drain full mailboxes.
-inline expected<void> accept_inner(mail_store& in, arriving_message what, const mail::asker& by,
+inline expected<void> accept_inner(mail_store& in, const arriving_message& what,
+                                   const mail::asker& by, const mail::request_terms* terms,
                                    const applied_at& at) {
   if (!in.is_open(by.of))
     return fail(errc::outcome_unknown, "the attempt of " + by.of.name + " has ended");
-  const auto& to = what.added.what.to;
-  idempotency_table::key which{std::to_string(in.messages.first().at(by.of.turn).id.value),
-                               std::to_string(by.count) + ' ' + to};
-  const auto digest = digest_of(what.added.what.body.data.view());
-  if (const auto* first = in.inner_keys.find(which)) {
-    if (first->digest != digest)
-      return fail(errc::sequence_reused,
-                  "an earlier attempt has sent " + to
-                      + " another message in this place, which may have taken effect");
-    answer_repetition(in, in.inner_keys, which, what, at);
-    return {};
-  }
   const auto& sent = what.added.what;
-  if (auto good = check_pauses(in, what).and_then([&] { return check_letter(in, sent); }); !good)
-    return good;
-  if (sent.size() + idempotency_table::size_of(which) > in.free_bytes(false))
-    return fail(errc::overloaded, "the mailboxes have reached twice their bytes_max");
-  in.inner_keys.add(std::move(which), {in.messages.add(std::move(what.added), at), digest});
+  const journal_table::key which{journal_table::name_of(in.messages.first().at(by.of.turn).id),
+                                 std::to_string(by.count) + ' ' + sent.to};
+  const auto digest = digest_of(sent.body.data.view());
+  if (const auto* first = in.inner_keys.find(which); first && first->digest != digest) {
+    if (const auto* step = in.journal.all().find_value(which); !step || step->counts())
+      return fail(errc::sequence_reused,
+                  "an earlier attempt has sent " + sent.to
+                      + " another message in this place, which may have taken effect");
+    in.erase_step(which);
+  }
+  const bool is_new = !in.inner_keys.find(which);
+  if (is_new) {
+    const auto good = (terms ? expected<void>{} : check_pauses(in, what)).and_then([&] {
+      return check_letter(in, sent);
+    });
+    if (!good && !terms)
+      return good;
+    if (sent.size() + idempotency_table::size_of(which) + (terms ? terms->size() : 0)
+        > in.free_bytes(false))
+      return fail(errc::overloaded, "the mailboxes have reached twice their bytes_max");
+    if (!good) {
+      in.inner_keys.add(which,
+                        {{}, digest, {}, at.stamp, good.error().code, bytes{good.error().detail}});
+      record_request(in, which, {sent.to}, by, terms, at);
+      return good;
+    }
+    in.inner_keys.add(which, {in.messages.add(what.added, at), digest});
+  }
+  if (in.format >= 6)
+    record_request(in, which, sent, by, terms, at);
+  if (const auto& own = *in.inner_keys.find(which);
+      terms && !own.ended && !in.messages.aside().contains(own.id))
+    if (auto good = check_pauses(in, what); !good)
+      return good;
+  if (!is_new)
+    answer_repetition(in, in.inner_keys, which, what, at);
   return {};
 }
 
-/// `keys` and `askers` belong to the first items.
-inline mail::send::reply accept_batch(mail_store& in, const mail::send& c,
-                                      std::span<const std::string> keys,
-                                      std::span<const mail::asker> askers, const applied_at& at) {
+/// `keys`, `askers` and `terms` belong to the first items.
+inline mail::send::reply
+accept_batch(mail_store& in, const mail::send& c, std::span<const std::string> keys,
+             std::span<const mail::asker> askers, const applied_at& at,
+             std::span<const std::optional<mail::request_terms>> terms = {}) {
   refuse_if(check_holder("caller", c.caller));
   refuse_if(check_duration("keep", c.keep));
   in.messages.offer_salt(c.caller, at);
@@ -131,8 +187,14 @@ inline mail::send::reply accept_batch(mail_store& in, const mail::send& c,
     arriving_message what{{one.what, one.wants_answer ? c.caller : holder_id{}, one.request},
                           one.is_request(),
                           deadline};
-    if (i < askers.size() && askers[i].of.token.value != 0)
-      return accept_inner(in, std::move(what), askers[i], at);
+    if (i < askers.size() && in.format >= 6 && askers[i].of.token == mail::asker::of_caller)
+      what.added.caller_name = askers[i].of.name;
+    else if (i < askers.size() && askers[i].of.token.value != 0)
+      return accept_inner(in, what, askers[i], i < terms.size() && terms[i] ? &*terms[i] : nullptr,
+                          at);
+    if (what.added.caller_name.size() > mail::caller_bytes_max)
+      return fail(errc::rejected, "the name of the caller has more than "
+                                      + std::to_string(mail::caller_bytes_max) + " bytes");
     if (i < keys.size() && !keys[i].empty())
       return accept_keyed(in, std::move(what), keys[i], at);
     return accept_new(in, std::move(what), at).map([](auto) {});

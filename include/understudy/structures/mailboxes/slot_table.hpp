@@ -139,6 +139,13 @@ public:
       trial.token = one.token;
   }
 
+  /// Outdates all actors and trials.
+  void replace_tokens(const applied_at& at) {
+    for (auto& one : slots_)
+      if (one.owner)
+        one.token = {tokens_.draw(at)};
+  }
+
   template <class Archive> void save(Archive& archive) const { archive(tokens_, hosts_, slots_); }
 
   template <class Archive> void load(Archive& archive) {

@@ -9,21 +9,41 @@
 #include <understudy/structures/mailboxes/kind_types.hpp>
 #include <understudy/wire/members.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 #include <vector>
 
 namespace understudy::structures::detail {
 
-/// `member` is the number of the member with `mailboxes`.
-[[nodiscard]] inline understudy::detail::state_check check_of_kinds(std::vector<kind_types> kinds,
-                                                                    std::uint16_t member) {
-  auto judge = [kinds = std::move(kinds)](const bytes& reply) -> expected<void> {
-    if (const auto got = decode_reply<mail::read_layouts>(reply))
-      for (const auto& one : kinds)
-        if (auto good = one.check_stored(got->recorded); !good)
-          return good;
-    return {};
+/// Fails if actors are stored, and the cluster has never had one of `kinds`.
+[[nodiscard]] inline expected<void> check_same_service(const std::vector<kind_types>& kinds,
+                                                       const mail::layouts_by_kind& recorded) {
+  const auto census = kind_census::in(recorded);
+  const auto is_known = [&](const kind_types& one) {
+    return recorded.contains(one.name) || census.of(one.name).is_stored;
+  };
+  for (const auto& [name, one] : census.kinds)
+    if (one.is_stored && std::ranges::none_of(kinds, is_known))
+      return fail(errc::service_mismatch,
+                  "the data belongs to a service with the kind " + name
+                      + ", and has no kind of this program. If this program replaces that "
+                        "service, start it once with --accept-types");
+  return {};
+}
+
+/// `member` is the number of the member with `mailboxes`. With `names_service`, only the kinds tell
+/// this service from others.
+[[nodiscard]] inline understudy::detail::state_check
+check_of_kinds(std::vector<kind_types> kinds, std::uint16_t member, bool names_service = false) {
+  auto judge = [kinds = std::move(kinds), names_service](const bytes& reply) -> expected<void> {
+    const auto got = decode_reply<mail::read_layouts>(reply);
+    if (!got)
+      return {};
+    for (const auto& one : kinds)
+      if (auto good = one.check_stored(got->recorded); !good)
+        return good;
+    return names_service ? check_same_service(kinds, got->recorded) : expected<void>{};
   };
   return {wire::address_request(member, encode_query<mailboxes>(mail::read_layouts{})),
           std::move(judge)};

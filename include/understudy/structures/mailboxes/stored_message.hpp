@@ -22,20 +22,32 @@ struct stored_message {
   // Only version 2 sets the next fields.
   std::string timer = {}; ///< the key; empty for any other message
   log_time arrived = {};  ///< in its mailbox
-  log_time resumes = {};  ///< the end of the pause of a first message
+  /// The end of the pause of a first message. From version 6 on, also that of the delay of a
+  /// message that is set aside.
+  log_time resumes = {};
   std::uint64_t deferrals = 0;
 
   // Only version 5 sets the next fields, for a tick of a periodic timer.
   interval period{0};
   log_time beat = {};    ///< the time at which this tick is due
   bool is_spent = false; ///< the tick is set aside, and its timer has continued
+  // Only version 6 sets the next field.
+  std::string caller_name = {}; ///< see `named::caller`
+
+  /// The `request` of a message from `named::send`, from version 6 on.
+  static constexpr ticket from_handler{UINT64_MAX};
 
   /// Marks `attempts` in a snapshot if the fields of version 2 follow.
   static constexpr std::uint32_t more_follows = std::uint32_t{1} << 31;
   /// Marks `attempts` in a snapshot if the fields of a tick follow those.
   static constexpr std::uint32_t tick_follows = std::uint32_t{1} << 30;
 
-  [[nodiscard]] std::uint64_t size() const { return what.size() + timer.size(); }
+  /// Marks `deferrals` in a snapshot if `caller_name` follows the fields of version 2.
+  static constexpr std::uint64_t name_follows = std::uint64_t{1} << 63;
+
+  [[nodiscard]] std::uint64_t size() const {
+    return what.size() + timer.size() + caller_name.size();
+  }
   [[nodiscard]] bool pauses() const { return resumes != log_time{}; }
   [[nodiscard]] bool repeats() const { return period > interval{0} && !is_spent; }
 
@@ -47,13 +59,17 @@ struct stored_message {
   }
 
   template <class Archive> void save(Archive& archive) const {
-    const bool has_more = !timer.empty() || arrived != log_time{} || pauses() || deferrals > 0;
+    const bool has_more = !timer.empty() || arrived != log_time{} || pauses() || deferrals > 0
+                          || !caller_name.empty();
     const bool is_tick = period > interval{0};
     const std::uint32_t marked
         = attempts | (has_more ? more_follows : 0) | (is_tick ? tick_follows : 0);
     archive(what, caller, request, id, marked, is_suspect);
+    const std::uint64_t marked_deferrals = deferrals | (caller_name.empty() ? 0 : name_follows);
     if (has_more)
-      archive(timer, arrived, resumes, deferrals);
+      archive(timer, arrived, resumes, marked_deferrals);
+    if (!caller_name.empty())
+      archive(caller_name);
     if (is_tick)
       archive(period, beat, is_spent);
   }
@@ -62,6 +78,9 @@ struct stored_message {
     archive(what, caller, request, id, attempts, is_suspect);
     if (attempts & more_follows)
       archive(timer, arrived, resumes, deferrals);
+    if (deferrals & name_follows)
+      archive(caller_name);
+    deferrals &= ~name_follows;
     if (attempts & tick_follows)
       archive(period, beat, is_spent);
     attempts &= ~(more_follows | tick_follows);

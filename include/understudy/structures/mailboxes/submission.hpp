@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
+#include <understudy/structures/combined/carrier.hpp>
 #include <understudy/structures/combined/command_group.hpp>
 #include <understudy/wire/members.hpp>
 
@@ -22,6 +23,7 @@ namespace understudy::structures::detail {
 /// of a member, or `void` for a result of `to_member`.
 template <class To, class C> [[nodiscard]] expected<bytes> submission_of(const C& what) {
   using understudy::detail::check_as;
+  wire::detail::check_whole(what);
   if constexpr (requires { requires combined_machine<To> && command_of<C, To>; }) {
     auto body = encode_command<To>(what);
     return check_as<To, C>(body).map([&] { return body; });
@@ -37,6 +39,13 @@ template <class To, class C> [[nodiscard]] expected<bytes> submission_of(const C
                   "command, or the tag of the member that lists it");
     return {};
   }
+}
+
+template <class C> [[nodiscard]] consteval bool has_condition() {
+  if constexpr (requires { typename C::tag::machine; })
+    return understudy::detail::has_condition<decltype(C::request)>;
+  else
+    return understudy::detail::has_condition<C>;
 }
 
 /// Returns true if all members that the command can change have cheap copies.

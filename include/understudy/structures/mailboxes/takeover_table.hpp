@@ -5,8 +5,8 @@
 /// Decides which hosts end before their leases, and records the slots that they may still use.
 ///
 /// Such an end can be a false alarm. So the host's slots are contested until its lease would have
-/// ended. After a silence, which proves nothing, they are also doubted: `is_held` is false there.
-/// The table is empty in version 1 of `mailboxes`.
+/// ended, or until it leaves. After a silence or a refusal, which prove nothing, they are also
+/// doubted: `is_held` is false there. The table is empty in version 1 of `mailboxes`.
 
 #include <understudy/containers/cow_map.hpp>
 #include <understudy/containers/cow_set.hpp>
@@ -44,7 +44,7 @@ public:
     template <class Archive> void serialize(Archive& archive) { archive(until, defers_trials); }
   };
 
-  /// A host that a silence has ended, and that may still run.
+  /// A host that a report has ended, and that may still run.
   struct doubt {
     record host = {};
     log_time until = {};
@@ -68,6 +68,10 @@ public:
 
   void enlist(holder_id host) { enlisted_.insert(host); }
   [[nodiscard]] bool is_enlisted(holder_id host) const { return enlisted_.contains(host); }
+
+  [[nodiscard]] bool is_introduced(holder_id host) const {
+    return of(host).introduced != log_index{};
+  }
 
   /// Returns true if the log was restored after the last renewal of the host. A token is at least
   /// the index of its `join`.
@@ -99,9 +103,9 @@ public:
     return ended;
   }
 
-  /// Returns the hosts that the command ends.
-  std::vector<holder_id> take(const mail::report_end& c, const mail::slot_table& slots,
-                              const applied_at& at) {
+  /// Returns the hosts that the command ends. With `is_proof`, it also ends their doubts.
+  std::vector<holder_id> take(const mail::report_end& c, bool is_proof,
+                              const mail::slot_table& slots, const applied_at& at) {
     const auto has_ended = [&](const record& one) {
       return one.may_end_early() && one.origin.node == c.node && one.introduced <= c.through
              && !was_reported(one.origin.start);
@@ -114,8 +118,9 @@ public:
       if (has_ended(one))
         ended.push_back(host.first);
     }
-    for (const auto start : end_doubts(has_ended))
-      reported_.emplace(at.index, start);
+    if (is_proof)
+      for (const auto start : end_doubts(has_ended))
+        reported_.emplace(at.index, start);
     for (const auto id : ended)
       reported_.emplace(at.index, of(id).origin.start);
     while (reported_.size() > reported_max)
@@ -135,12 +140,17 @@ public:
   }
 
   /// Call it before the host is removed from `slots`.
-  void contest_slots_of(holder_id host, const mail::slot_table& slots, bool defers_trials) {
+  void contest_slots_of(holder_id host, const mail::slot_table& slots, bool defers_trials,
+                        bool ends_with_leave) {
     const auto deadline = slots.hosts().at(host).deadline;
     for (std::size_t i = 0; i < mail::slot_count; ++i) {
       if (slots[i].owner != host)
         continue;
       const auto slot = static_cast<std::uint16_t>(i);
+      if (ends_with_leave && !contests_.contains(slot))
+        sole_causes_.insert_or_assign(slot, host);
+      else
+        sole_causes_.erase(slot);
       auto& one = contests_[slot];
       const auto until = std::max(one.until, deadline);
       deadlines_.move(slot, one.until, until);
@@ -151,10 +161,38 @@ public:
   [[nodiscard]] std::optional<log_time> due() const { return deadlines_.due(); }
 
   /// Ends the contest with the deadline `due()`.
-  void expire() {
-    const auto slot = deadlines_.earliest();
-    deadlines_.move(slot, due(), std::nullopt);
-    contests_.erase(slot);
+  void expire() { end_contest(deadlines_.earliest()); }
+
+  /// Ends the contests that only this host has caused. Returns false if there are none.
+  bool end_contests_of(holder_id host) {
+    const auto before = sole_causes_;
+    for (const auto& [slot, cause] : before)
+      if (cause == host)
+        end_contest(slot);
+    return sole_causes_.size() < before.size();
+  }
+
+  // -- the risk to the data -----------------------------------------------------------------------
+
+  /// Takes the `defers_trials` of a leader's report on `node`, from version 6 on. A report without
+  /// a node only continues or ends a risk. Returns true if the risk has ended.
+  bool take_risk(member_id node, log_index through, bool risks_data, const applied_at& at) {
+    if (risks_data && (node || risk_))
+      risk_ = risk{node ? at.index : risk_->reported, at.stamp + mail::risk_time};
+    if (risks_data || node || !risk_ || through < risk_->reported)
+      return false;
+    end_risk();
+    return true;
+  }
+
+  [[nodiscard]] std::optional<log_time> risk_due() const {
+    return risk_ ? std::optional{risk_->until} : std::nullopt;
+  }
+  void end_risk() { risk_.reset(); }
+
+  /// Returns true if the end of this host's process could lose the data.
+  [[nodiscard]] bool defers_trials_of(holder_id host) const {
+    return risk_ && (of(host).origin.node || !is_introduced(host));
   }
 
   // -- doubts -------------------------------------------------------------------------------------
@@ -196,6 +234,14 @@ public:
   /// Version 5 has added these fields. They follow the other data.
   template <class Archive> void serialize_doubts(Archive& archive) { archive(enlisted_, doubts_); }
 
+  /// Version 6 has added these fields.
+  template <class Archive> void serialize_causes(Archive& archive) {
+    archive(sole_causes_, risk_);
+    for (const auto& one : std::as_const(sole_causes_))
+      if (!contests_.contains(one.first))
+        throw wire::malformed{"a slot with a cause is not contested"};
+  }
+
   template <class Archive> void save(Archive& archive) const {
     archive(records_, reported_, contests_);
   }
@@ -211,8 +257,21 @@ public:
   }
 
 private:
+  /// The end of one more process can cost the majority for good.
+  struct risk {
+    log_index reported = {};
+    log_time until = {}; ///< unless the leader repeats it
+    template <class Archive> void serialize(Archive& archive) { archive(reported, until); }
+  };
+
   /// Stored commands depend on this constant, so it never changes.
   static constexpr std::size_t reported_max = 1'024;
+
+  void end_contest(std::uint16_t slot) {
+    deadlines_.move(slot, contests_.find_value(slot)->until, std::nullopt);
+    contests_.erase(slot);
+    sole_causes_.erase(slot);
+  }
 
   [[nodiscard]] bool was_reported(std::uint64_t start) const {
     return std::ranges::any_of(reported_, [&](const auto& one) { return one.second == start; });
@@ -234,7 +293,9 @@ private:
   cow_map<holder_id, doubt> doubts_;
   cow_set<std::pair<log_index, std::uint64_t>> reported_; ///< the newest starts that a report ended
   cow_map<std::uint16_t, contest> contests_;
+  cow_map<std::uint16_t, holder_id> sole_causes_; ///< of the contests that one host has caused
   deadline_index<std::uint16_t> deadlines_;
+  std::optional<risk> risk_;
 };
 
 using takeover_table = lazy_takeover_table<>;

@@ -90,6 +90,8 @@ private:
       return;
     const bool is_lone = in_.is_on_trial(name);
     const bool is_suspect = one.is_suspect || turn <= slot.suspect_through || is_lone;
+    if (is_suspect && in_.takeovers.defers_trials_of(host_))
+      return;
     if (const auto* contest = in_.takeovers.contest_of(name);
         contest
         && (since_ < 2 || (is_suspect && contest->defers_trials)
@@ -99,7 +101,9 @@ private:
       found_.lone_trials.push_back(turn);
     if (in_.replaced.contains(name))
       found_.reloads.push_back(turn);
-    size_ += one.what.size();
+    if (!one.caller_name.empty())
+      found_.callers.emplace(turn, one.caller_name);
+    size_ += one.what.size() + one.caller_name.size();
     const bool has_caller = static_cast<bool>(one.caller);
     mail::work what{{name, slot.token, turn}, one.id, one.what.body.data, has_caller, is_suspect};
     to.push_back({{std::move(what), in_.age_of(one.arrived, now_), one.attempts, one.deferrals,

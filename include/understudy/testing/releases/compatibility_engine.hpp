@@ -8,6 +8,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/replica/unused_fields.hpp>
+#include <understudy/roster/structure_check.hpp>
 #include <understudy/storage/image_stream.hpp>
 #include <understudy/testing/compatibility.hpp>
 #include <understudy/testing/releases/hex.hpp>
@@ -60,15 +61,32 @@ versions_in(const std::filesystem::path& directory) {
   return found;
 }
 
-/// The snapshot after the last sample of each version.
-using last_snapshots = std::map<std::uint32_t, bytes>;
+/// The key of the line that gives the structures their versions in the samples of a file.
+inline constexpr const char* protocol_key = "protocol";
+
+/// A file without that line has the versions that the program names.
+[[nodiscard]] inline std::uint32_t protocol_in(const release_lines& stored) {
+  std::uint32_t protocol = 1;
+  if (const auto* line = find_line(stored, protocol_key))
+    std::from_chars(line->value.data(), line->value.data() + line->value.size(), protocol);
+  return std::min(protocol, protocol_newest);
+}
+
+/// The state after the last sample of a version.
+struct last_snapshot_of {
+  std::uint32_t protocol = 1;
+  bytes state = {};
+};
+using last_snapshots = std::map<std::uint32_t, last_snapshot_of>;
 
 /// Runs a build with one version in use, and compares it with the file of that version.
 class comparison {
 public:
-  comparison(const build& current, std::uint32_t version, std::string path)
-      : build_{current}, version_{version}, path_{std::move(path)}, machine_{fresh(version)},
-        layouts_{current.layouts(version)} {
+  comparison(const build& current, std::uint32_t version, std::uint32_t protocol, std::string path)
+      : build_{current}, version_{version}, protocol_{protocol}, path_{std::move(path)},
+        machine_{fresh()}, layouts_{current.layouts(version)} {
+    if (protocol > 1 && !current.blank->kind().structures.in(version).empty())
+      layouts_.push_back({protocol_key, std::to_string(protocol)});
     std::map<std::string, std::size_t> ranks;
     for (const auto& [type, request] : current.samples)
       requests_.push_back(
@@ -79,7 +97,9 @@ public:
   [[nodiscard]] const std::string& differences() const { return differences_; }
 
   /// Returns the snapshot after the samples that have run.
-  [[nodiscard]] bytes last_snapshot() const { return *from_hex(snapshot_of(*machine_)); }
+  [[nodiscard]] last_snapshot_of last_snapshot() const {
+    return {protocol_, *from_hex(snapshot_of(*machine_))};
+  }
 
   /// Compares the layouts, and replays the samples.
   void check_file(const release_lines& stored) {
@@ -144,20 +164,19 @@ private:
     return to_hex(to.take());
   }
 
-  [[nodiscard]] std::unique_ptr<machine_port> fresh(std::uint32_t version) const {
-    auto machine = build_.blank->copy();
-    if (version > 1)
-      machine->use_version(version);
-    return machine;
+  [[nodiscard]] std::unique_ptr<machine_port> fresh() const {
+    return build_.blank->copy_in(version_, protocol_);
   }
 
   /// Loads a snapshot of version `older`, and switches as a replica does. Returns the new snapshot.
-  [[nodiscard]] std::string switch_from(std::uint32_t older, const bytes& snapshot) const {
-    auto machine = fresh(older);
-    wire::input_archive from{snapshot.view()};
+  [[nodiscard]] std::string switch_from(std::uint32_t older,
+                                        const last_snapshot_of& snapshot) const {
+    auto machine = build_.blank->copy_in(older, snapshot.protocol);
+    wire::input_archive from{snapshot.state.view()};
     from.allow_depth(storage::detail::loaded_depth_max);
     machine->load(from);
-    reset_unused_fields(machine, *build_.blank, older);
+    reset_unused_fields(machine, *build_.blank, older, snapshot.protocol);
+    machine->use_protocol(std::max(protocol_, snapshot.protocol));
     machine->use_version(version_);
     return snapshot_of(*machine);
   }
@@ -185,7 +204,7 @@ private:
       compare(line, "the request", request, own->value);
     compare(line, "the reply", reply, run(line, *request_bytes));
     compare(line, "the snapshot", snapshot, snapshot_of(*machine_));
-    const auto restored = fresh(version_);
+    const auto restored = fresh();
     const auto read = wire::read_all(snapshot_bytes->view(), "cannot read the snapshot",
                                      [&](wire::input_archive& from) {
                                        from.allow_depth(storage::detail::loaded_depth_max);
@@ -209,6 +228,7 @@ private:
 
   const build& build_;
   std::uint32_t version_;
+  std::uint32_t protocol_;
   std::string path_;
   std::unique_ptr<machine_port> machine_;
   release_lines layouts_;
@@ -235,16 +255,29 @@ warn_of_update(const build& current, const std::vector<std::uint32_t>& recorded)
   return all;
 }
 
+/// A sole structure keeps the version with which its cluster has begun.
+[[nodiscard]] inline std::uint32_t version_to_record(const machine_port& blank,
+                                                     const std::vector<std::uint32_t>& recorded) {
+  const auto& kind = blank.kind();
+  if (!kind.structures.is_sole)
+    return kind.version;
+  return std::min(kind.version, recorded.empty() ? understudy::detail::first_version_of(
+                                                       wire::detail::types_of(blank))
+                                                 : recorded.back());
+}
+
 UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& directory,
                                               const build& current) {
   const auto path_of = [&](std::uint32_t v) { return (directory / file_name_of(v)).string(); };
-  const auto known = current.blank->kind().version;
   const auto versions = versions_in(directory);
   if (!versions)
     return tl::unexpected{versions.error()};
+  const auto known = version_to_record(*current.blank, *versions);
   const std::string counter
       = current.blank->kind().common_from > 0 ? "service_version" : "machine_version";
-  comparison newest{current, known, path_of(known)};
+  const auto own_file = read_release_file(path_of(known)); // the loop reports its errors
+  comparison newest{current, known, own_file ? protocol_in(*own_file) : protocol_newest,
+                    path_of(known)};
   auto with_positions = current.kinds;
   add_positions(wire::detail::types_of(*current.blank), with_positions.samples);
   kinds_comparison kinds{with_positions};
@@ -260,7 +293,7 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
                   path_of(version) + " records kinds: call check_compatibility<Machine, Kinds...>");
     kinds.check_file(path_of(version), *stored);
     if (version < known) {
-      comparison older{current, version, path_of(version)};
+      comparison older{current, version, protocol_in(*stored), path_of(version)};
       older.check_file(*stored);
       older.check_switches(snapshots, *stored);
       differences += older.differences();

@@ -87,7 +87,7 @@ template <class K> void add_kind_layouts(std::uint32_t version, release_lines& t
 /// A layout shows neither. Skips the library's enums, which an application cannot change.
 inline void add_choices(const wire::detail::description& type, const std::string& path,
                         std::string_view kind, release_lines& to) {
-  if (type.shows_bytes) // released files have no lines for it
+  if (type.is_indirect) // released files have no lines for it
     return;
   const auto add = [&](const std::string& name, std::size_t number) {
     if (const auto key = kind_key("choice", name, kind);
@@ -117,7 +117,9 @@ inline void add_positions(const wire::detail::build_types& of, release_lines& to
 
 /// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
 template <class K> void add_kind_constants(release_lines& to) {
-  using wire::detail::description_of;
+  const auto description_of = [](const auto& value) {
+    return wire::detail::description_of(value, {}, wire::detail::naming::recorded);
+  };
   to.push_back({kind_key("sample", "initial state", K::kind_name),
                 to_hex(structures::mail::encode_state(K{}).data)});
   add_positions({understudy::detail::list_kind<K>}, to);

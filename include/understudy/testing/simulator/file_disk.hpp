@@ -74,6 +74,7 @@ public:
   [[nodiscard]] snapshot_stager stager() override { return store_->stager(); }
   [[nodiscard]] draft_maker drafts() override { return store_->drafts(); }
   [[nodiscard]] std::vector<stored_run> take_runs() override { return store_->take_runs(); }
+  [[nodiscard]] log_space space() const override { return store_->space(); }
 
   /// Preallocated space stays writable on a full disk.
   void be_full(bool full) override {

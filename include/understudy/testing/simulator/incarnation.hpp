@@ -3,6 +3,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
+#include <understudy/core/divergence.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/log/backup_id.hpp>
 #include <understudy/core/log/recovered_members.hpp>
@@ -58,10 +59,11 @@ struct incarnation {
   std::shared_ptr<node_disk> disk = std::make_shared<simulated_disk>();
   std::optional<own_record> returns_as = {}; ///< set once its process has ended
 
-  start_order order = {};   ///< the start options of its first process
-  cluster_id reenters = {}; ///< the cluster that the node has asked to enter again
-  std::uint64_t starts = 0; ///< number of its processes
-  instant entered = {};     ///< the time of its newest event `entered`
+  start_order order = {};             ///< the start options of its first process
+  cluster_id reenters = {};           ///< the cluster that the node has asked to enter again
+  std::uint64_t starts = 0;           ///< number of its processes
+  instant entered = {};               ///< the time of its newest event `entered`
+  std::vector<digest_sum> marks = {}; ///< if set, each process compares its replay with them
 
   bool retired = false;         ///< the id is no longer used
   bool refused = false;         ///< members have refused the disk as a copy

@@ -68,6 +68,13 @@ namespace detail {
   return std::max<std::size_t>(3, floor_of(rules));
 }
 
+/// Returns true if the protocol version is at least 12, and all voters have directories.
+[[nodiscard]] inline bool bars_memory(const configuration& in) {
+  return in.protocol_version >= 12 && std::ranges::all_of(in.members, [&](const member& m) {
+           return m.durable || !votes_in(in, m.id);
+         });
+}
+
 /// Returns true if a voter without a directory has announced a stop. It keeps no seat for the
 /// floor.
 [[nodiscard]] inline bool has_final_stop(const configuration& in) {
@@ -126,8 +133,7 @@ swap_of(const configuration& from, const std::vector<member_id>& voters) {
 /// must be in use, and the change must cost neither a directory nor the survival of a zone.
 [[nodiscard]] inline bool replaces_absent(const configuration& from, const configuration& to) {
   const auto swap = swap_of(from, to.voters);
-  if (!swap || from.protocol_version < understudy::detail::quick_seats_since
-      || from.rules.keep_seats != 0)
+  if (!swap || from.rules.keep_seats != 0)
     return false;
   const auto is_dispensable = [&](member_id id) {
     const auto& zone = look_up(to, id)->zone;
@@ -187,10 +193,6 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   for (const auto& m : in.members)
     if (m.protocol_version < in.protocol_version)
       return "a member does not know the protocol version in use";
-  if (in.protocol_version < zones_since && in.mentions_zones())
-    return "the configuration has zones, which older releases cannot read";
-  if (in.protocol_version < stop_marks_since && std::ranges::any_of(in.members, &member::stopping))
-    return "the configuration marks a stop, which older releases cannot read";
   for (const auto* half : {&in.voters, &in.outgoing}) {
     std::set<member_id> once;
     for (const auto id : *half)
@@ -210,6 +212,8 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   }
   if (to.outgoing != from.voters)
     return "the voters change without a joint configuration";
+  if (detail::bars_memory(from) && !detail::bars_memory(to))
+    return "a node without a directory gets a seat among voters with directories";
   if (to.voters.size() > to.rules.max_voters)
     return "there are more voters than max_voters";
   if (detail::improves_spread(from, to.voters) || detail::restores_parity(from, to.voters)

@@ -47,6 +47,8 @@ public:
   [[nodiscard]] virtual draft_maker drafts() { return {}; }
   [[nodiscard]] virtual std::vector<stored_run> take_runs() { return {}; }
 
+  [[nodiscard]] virtual log_space space() const { return log_space::ample; }
+
   /// Sets whether the disk is full. A full disk still stores ballots.
   virtual void be_full(bool full) = 0;
 
@@ -82,6 +84,7 @@ public:
   draft_maker drafts() { return disk_->drafts(); }
   std::vector<stored_run> take_runs() { return disk_->take_runs(); }
 
+  [[nodiscard]] log_space space() const { return disk_->space(); }
   [[nodiscard]] const stored_state& stored() const { return disk_->stored(); }
 
 private:

@@ -97,8 +97,7 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
 /// call for nothing (L9).
 [[nodiscard]] inline std::string zones_amiss(simulated_cluster& run, const configuration& in) {
   for (const auto& m : in.members)
-    if (in.protocol_version >= zones_since && run.runs(m.id)
-        && m.zone != run.life_of(m.id).self.zone)
+    if (run.runs(m.id) && m.zone != run.life_of(m.id).self.zone)
       return run.name_of(m.id) + " is shown in another zone";
   auto line = detail::ranked(in);
   std::erase_if(line, [&](member_id id) { return !run.runs(id); });
@@ -164,6 +163,8 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   const auto& in = *run.look(run.leader()).newest.content;
   if (in.joint())
     return "a change of the voters is in progress";
+  if (in.awaits_raise())
+    return "the leader has not raised the protocol version";
   const auto plan = run.part<monitor>(run.leader()).status().plan;
   if (!plan || !is_at_rest(plan->reason) || plan->reason == plan_reason::last_member)
     return "the leader plans a change of the voters";

@@ -32,6 +32,8 @@ struct seen_counters {
   std::uint64_t windows_full = 0;       ///< observations of a full window to a peer
   std::uint64_t replicas_busy = 0;      ///< observations of a full apply window
   std::uint64_t versions = 0;           ///< committed changes to a newer state machine version
+  std::uint64_t raises = 0;             ///< committed raises of the data of an earlier release
+  std::uint64_t protocols = 0;          ///< other committed changes to a newer protocol version
   std::uint64_t lease_reads = 0;        ///< reads that a leader served under its lease
   std::uint64_t entries_from_files = 0; ///< messages with entries that had left the memory
   std::uint64_t replaced_chunks = 0;    ///< chunks of a snapshot that their source had replaced
@@ -61,6 +63,8 @@ struct seen_counters {
   void count_change(const configuration& from, const configuration& to, member_id leader) {
     joint += to.joint() && !from.joint() ? 1 : 0;
     versions += to.machine_version > from.machine_version ? 1 : 0;
+    if (to.protocol_version > from.protocol_version)
+      ++(from.awaits_raise() ? raises : protocols);
     if (!from.joint() || to.joint())
       return;
     if (to.voters == from.outgoing) {
@@ -109,6 +113,8 @@ struct seen_counters {
     windows_full += other.windows_full;
     replicas_busy += other.replicas_busy;
     versions += other.versions;
+    raises += other.raises;
+    protocols += other.protocols;
     lease_reads += other.lease_reads;
     entries_from_files += other.entries_from_files;
     replaced_chunks += other.replaced_chunks;

@@ -83,6 +83,9 @@ public:
   /// Changes the options of a node that starts. If unset, all nodes have the same options.
   std::function<void(simulation_options&)> adapt = {};
 
+  /// All new nodes get a directory, whatever `simulation_options::durable` is.
+  bool gives_directories = false;
+
   // -- nodes and clients -----------------------------------------------------------------------
 
   /// Starts a node that founds a cluster.
@@ -120,6 +123,18 @@ public:
     own.disk->begin_with(first);
     rules_.recovered(*first.base);
     return begin_process(own, {}, {});
+  }
+
+  /// Starts the durable member `self` with data that an earlier release has stored. `marks` are as
+  /// in `replica::compare_replay`.
+  member_id resume_from(const member& self, const recovered_state& kept,
+                        std::vector<digest_sum> marks = {}) {
+    auto& own = lives_[names_.add(self.name, self.id)];
+    own.self = self;
+    own.marks = std::move(marks);
+    guarded([&] { own.use_files(options_.segment_bytes); });
+    own.disk->begin_with(kept);
+    return launch(own, {});
   }
 
   /// Makes the nodes that start from now on run the state machines of `make`, which are of `kind`.
@@ -171,6 +186,11 @@ public:
     ++counters_.returns;
     rules_.returned(node);
     return launch(own, std::move(how));
+  }
+
+  /// Passes an operator's request to a node that waits for it: see `monitor::bootstrap`.
+  expected<void> bootstrap(member_id node) {
+    return party_of(node).as<node_host>()->get<monitor>().bootstrap();
   }
 
   /// Erases the disk of a stopped node, which then restarts as a new incarnation.
@@ -483,13 +503,14 @@ private:
     lives_.at(p.id).retired |= e.what == node_event::kind::evicted;
     if (e.what == node_event::kind::entered)
       lives_.at(p.id).entered = now();
-    notes_.note(p.id, e, counters_);
+    if (e.what != node_event::kind::diverged || !options_.allows_differences)
+      notes_.note(p.id, e, counters_);
   }
 
   /// Returns true if the node's state is due for comparison with other nodes.
   bool is_due(member_id id, node_host& node) {
     const auto applied = node.get<replica>().applied();
-    return applied.value % options_.digest_every == 0
+    return !options_.allows_differences && applied.value % options_.digest_every == 0
            && std::exchange(digested_[id], applied) != applied;
   }
 
@@ -531,7 +552,7 @@ private:
     const auto id = names_.add(name, random_);
     auto& own = lives_[id];
     own.self = {.id = id, .name = name, .address = name, .start = random_.next()};
-    own.self.durable = random_.chance(options_.durable);
+    own.self.durable = random_.chance(options_.durable) || gives_directories;
     own.order = before ? before->order : how;
     guarded([&] { own.use_files(options_.segment_bytes); });
     return launch(own, std::move(how),
@@ -556,6 +577,8 @@ private:
       auto host = make_node(std::move(options), own, own.plan(std::move(how), before),
                             std::move(machine), random_);
       host.get<replica>().use_clock(query_clock(id));
+      if (!own.marks.empty())
+        host.get<replica>().compare_replay(own.marks);
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
     });
     introduce(own);

@@ -62,6 +62,8 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
   membership.rules = options.rules;
   membership.relays = !has_stand_in(options.parts, part_place::forwarder);
   membership.types = wire::detail::types_of(*machine, membership.types.overrides);
+  if (!membership.compares_digests)
+    membership.compare_states_every = {};
   membership.found = how.found;
   membership.expect = how.expect;
   membership.restore = std::move(how.restore);

@@ -37,6 +37,7 @@ struct simulation_options {
   std::uint64_t segment_bytes = 0;
   double crash_noticed = 1;          ///< probability that other nodes are notified of a crash
   std::uint64_t digest_every = 16;   ///< states are compared at multiples of this index; > 0
+  bool allows_differences = false;   ///< a test has given a node another state, so I4 is off
   std::size_t events_kept = 200;     ///< number of recent events in the report of a failed run
   std::vector<node_part> parts = {}; ///< the parts of every node: see docs/reference/parts.md
 };

@@ -344,9 +344,11 @@ private:
     return 2 * (unpinned(all) - unpinned(old)) > std::min(floor_of(in.rules), voters);
   }
 
-  [[nodiscard]] static std::size_t unpinned(const names& some) {
-    return static_cast<std::size_t>(
-        std::ranges::count_if(some, [](const auto& name) { return name.starts_with('n'); }));
+  /// A node without a directory does not count, because any change of the voters may pin it.
+  [[nodiscard]] std::size_t unpinned(const names& some) {
+    return static_cast<std::size_t>(std::ranges::count_if(some, [this](const auto& name) {
+      return name.starts_with('n') && run_.life_of(scheduler_.id_of(name)).self.durable;
+    }));
   }
 
   /// Returns true if a member has crashed. Other nodes may wait for it, because it might only
@@ -402,7 +404,8 @@ private:
   void check_seat_of(const std::string& name) {
     const auto& in = committed();
     const auto id = scheduler_.id_of(name);
-    if (name.starts_with('p') || !were_ready_.insert(id).second
+    const auto* own = look_up(in, id);
+    if (name.starts_with('p') || (own && own->pinned) || !were_ready_.insert(id).second
         || (contains(in.voters, id) && !in.joint()) || contains(in.outgoing, id))
       return;
     const auto& group = in.joint() ? in.outgoing : in.voters;

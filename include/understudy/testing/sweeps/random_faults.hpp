@@ -8,6 +8,7 @@
 #include <understudy/core/time.hpp>
 #include <understudy/parts/part_checks.hpp>
 #include <understudy/testing/common/random.hpp>
+#include <understudy/testing/simulator/old_cluster.hpp>
 #include <understudy/testing/simulator/rest.hpp>
 #include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweeps/fault_dice.hpp>
@@ -26,6 +27,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -56,7 +58,9 @@ public:
   /// Starts the nodes that found the cluster. With several founders, waits until it exists.
   void begin() {
     started_ = std::max<std::size_t>(std::min(plan_.together, plan_.nodes), 1);
-    if (started_ == 1)
+    if (plan_.old_protocol > 0)
+      open_old_data(dice_.random().fork("old data"));
+    else if (started_ == 1)
       run_.found("n1");
     else
       random_founding{run_, dice_.random().fork("founding")}.found(started_);
@@ -94,6 +98,24 @@ public:
     else
       strike(plan_.faults.drawn(dice_.random().below(plan_.faults.sum())));
   }
+
+  /// Injects a fault while the first leader raises the protocol version of old data.
+  void strike_raise() {
+    const auto has_raised
+        = [this](member_id id) { return !run_.look(id).newest.content->awaits_raise(); };
+    if (plan_.faults.sum() == 0
+        || !run_.run_until([&] { return std::ranges::any_of(run_.nodes(), has_raised); },
+                           trouble_left()))
+      return;
+    run_.run_for(dice_.random().between(interval{0}, 2 * plan_.options.links.delay_max));
+    if (plan_.faults[fault::power_cut] > 0 && dice_.random().chance(0.5))
+      strike(fault::power_cut);
+    else
+      strike(plan_.faults.drawn(dice_.random().below(plan_.faults.sum())));
+  }
+
+  /// Returns the old data with which the run has begun, if any.
+  [[nodiscard]] const std::optional<old_cluster>& old_data() const { return old_; }
 
   /// Undoes all faults and cancels the scheduled ones. Irreversible effects remain, such as a clock
   /// that is ahead or a node that is gone.
@@ -133,6 +155,9 @@ public:
       } else if (auto* why = need_of(id)) {
         ++*why;
         start_anew(id);
+      } else if (needs_directory(id)) {
+        run_.gives_directories = true;
+        start_again(id);
       } else {
         hands_.leave_cut_off
             += run_.part<monitor>(id).status().leaving == leave_step::ended ? 1 : 0;
@@ -175,6 +200,22 @@ public:
   [[nodiscard]] const intervention_counters& hands() const { return hands_; }
 
 private:
+  /// Returns true if the node stays pinned, because it has no directory and all voters have one.
+  [[nodiscard]] bool needs_directory(member_id id) {
+    const auto* in = run_.look(id).committed.content;
+    return in && !run_.life_of(id).self.durable && detail::bars_memory(*in);
+  }
+
+  void open_old_data(random_stream random) {
+    started_ = random.between<std::size_t>(1, plan_.nodes);
+    old_.emplace(old_cluster::shape{.protocol = plan_.old_protocol,
+                                    .members = started_,
+                                    .is_joint = random.chance(0.3),
+                                    .has_dead_voter = random.chance(0.3)},
+                 plan_.options.rules, random);
+    old_->start_in(run_);
+  }
+
   void strike(fault what) { done_[what] += befall(what) ? 1 : 0; }
 
   /// Injects the fault. Returns true if that was possible.
@@ -496,6 +537,7 @@ private:
   std::map<member_id, std::vector<member_id>> contacts_; ///< the contacts each node started with
   std::map<member_id, bool> broken_;                     ///< true if the state machine throws
   std::set<member_id> stopping_;                         ///< cleanly stopping, to restart later
+  std::optional<old_cluster> old_;
   std::size_t started_ = 0;
   fault_table done_;
   std::uint64_t voter_changes_struck_ = 0;

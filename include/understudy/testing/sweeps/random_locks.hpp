@@ -119,7 +119,7 @@ private:
                 && made->second.change.results.contains(what.request),
             "I8", "a reply belongs to another command");
     const auto& in = *run_.past().configuration_at(grant->token)->content;
-    require(in.protocol_version < reply_indexes_since || r.index == grant->token, "I8",
+    require(r.index == grant->token, "I8",
             "a reply has another index than the entry that applied its command");
     require(grant->label == what.label, "I4b", "a command or its reply has lost an added field");
     require((grant->number > 0) == (in.machine_version >= 3), "I4b",
@@ -158,9 +158,7 @@ private:
 
   /// Returns true if a later process of the node that sent a request has to end its session.
   [[nodiscard]] bool has_restarted(const lock_request& by) {
-    return by.start != 0 && run_.runs(by.at) && run_.life_of(by.at).starts != by.start
-           && run_.past().configurations().back().content->protocol_version
-                  >= resumed_sessions_since;
+    return by.start != 0 && run_.runs(by.at) && run_.life_of(by.at).starts != by.start;
   }
 
   static void require(bool holds, const char* rule, const char* otherwise) {

@@ -67,6 +67,8 @@ public:
     if (plan_.disasters > 0)
       run_.schedule(random_.between(interval{0}, instant{plan_.trouble} - run_.now()),
                     [this] { recovery_.back_up(); });
+    if (plan_.old_protocol > 0 && random_.chance(0.5))
+      faults_.strike_raise();
     live_in_trouble();
     for (int i = 0; i < plan_.disasters; ++i)
       lose_the_cluster();
@@ -97,9 +99,11 @@ private:
     if (!plan.options.parts.empty()) {
       plan.locks = plan.copies = false;
       plan.disasters = 0;
+      plan.old_protocol = 0;
     }
     if (plan.guest) {
       plan.locks = plan.copies = false;
+      plan.old_protocol = 0;
       if (plan.disasters > 0)
         plan.faults[fault::update] = 0;
     }
@@ -399,6 +403,8 @@ private:
     if (const auto wrong = load_.unexplained(); !wrong.empty())
       run_.fail_run("I7", wrong);
     locks_.check_changes();
+    if (const auto& old = faults_.old_data())
+      old->check_log(run_);
   }
 
   void check_end() {
@@ -408,6 +414,8 @@ private:
       run_.guest()->check_end();
     if (ended())
       return;
+    if (const auto& old = faults_.old_data(); old && run_.rules().recoveries() == 0)
+      old->check_state(run_, run_.machine(run_.leader()));
     for (const auto id : run_.nodes())
       if (const auto wrong = load_.wrong_in(run_.machine(id)); !wrong.empty())
         run_.fail_run("I8", run_.name_of(id) + ", " + wrong);

@@ -231,11 +231,8 @@ private:
 
   /// Returns true if `via` can pass messages between `id` and `leader`.
   [[nodiscard]] bool can_relay(member_id id, member_id via, member_id leader) {
-    const auto is_new
-        = [&](member_id who) { return run_.life_of(who).self.protocol_version >= relays_since; };
     return run_.options().membership.election_timeout > interval{0} && via != id && via != leader
-           && is_linked(id, via) && is_linked(via, leader) && is_new(id) && is_new(via)
-           && is_new(leader);
+           && is_linked(id, via) && is_linked(via, leader);
   }
 
   [[nodiscard]] std::vector<member_id> alive_voters() {

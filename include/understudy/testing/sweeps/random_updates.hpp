@@ -3,7 +3,7 @@
 
 /// \file
 /// Draws the build of each process, and the versions that the cluster is asked to use. A build is
-/// named by its state machine version. Build 1 also has an older protocol version.
+/// named by its state machine version. Build 1 also has the protocol of the previous release.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
@@ -35,9 +35,8 @@ public:
     run_.build = [this](member_id id, const recovered_state& kept) {
       return next_build(id, newest_configuration(kept).content.get());
     };
-    run_.protocol = [](const member& m) {
-      return m.machine_version > 1 ? protocol_newest : protocol_in_use_since - 1;
-    };
+    run_.protocol
+        = [](const member& m) { return m.machine_version > 1 ? protocol_newest : protocol_oldest; };
   }
 
   random_updates(const random_updates&) = delete;
@@ -72,7 +71,7 @@ private:
 
   /// Returns the oldest build that knows the versions in use.
   [[nodiscard]] static std::uint32_t needed_for(const configuration& in) {
-    return std::max(in.machine_version, in.protocol_version > 1 ? 2u : 1u);
+    return std::max(in.machine_version, in.protocol_version > protocol_oldest ? 2u : 1u);
   }
 
   /// Returns the oldest build for the committed configuration of the first cluster.

@@ -49,10 +49,11 @@ struct run_plan {
   double drop = 0;              ///< probability that a message is lost during `bad_weather`
   double duplicate = 0;
   double straggle = 0;
-  guest_maker guest = {}; ///< if set, provides the state machine and further callers
-  std::size_t zones = 0;  ///< number of zones in which nodes start; 0: no node names one
-  bool starves = false;   ///< keeps entries from a source, or sources from the listeners
-  bool mixes = false;     ///< some commands are oversized, and some have short deadlines
+  guest_maker guest = {};         ///< if set, provides the state machine and further callers
+  std::size_t zones = 0;          ///< number of zones in which nodes start; 0: no node names one
+  bool starves = false;           ///< keeps entries from a source, or sources from the listeners
+  bool mixes = false;             ///< some commands are oversized, and some have short deadlines
+  std::uint32_t old_protocol = 0; ///< if set, the first nodes have stored a log of this version
 
   /// Describes the plan in one line.
   [[nodiscard]] std::string text() const {
@@ -81,6 +82,7 @@ struct run_plan {
            + (locks ? ", locks" : "")
            + (disasters == 0 ? "" : ", " + std::to_string(disasters) + " disasters")
            + (copies ? ", copies" : "") + (mixes ? ", mixed calls" : "")
+           + (old_protocol == 0 ? "" : ", data of protocol " + std::to_string(old_protocol))
            + (zones == 0 ? "" : ", " + std::to_string(zones) + " zones");
   }
 };
@@ -120,6 +122,7 @@ inline void draw_times(run_plan& plan, random_stream random) {
   o.membership.election_timeout = o.core.election_timeout_max;
   o.membership.presence_every = random.between(50ms, 300ms);
   o.membership.compares_digests = true;
+  o.membership.compare_states_every = 7s;
   o.membership.order_patience = random.between(200ms, 5'000ms);
   o.membership.leave_limit = random.between(500ms, 10'000ms);
   const auto evict_after
@@ -252,6 +255,13 @@ inline void draw_founders(run_plan& plan, random_stream random) {
     plan.together = random.between<std::size_t>(2, std::min<std::size_t>(plan.nodes, 6));
 }
 
+/// Some clusters with durable nodes begin with the data of an earlier release.
+inline void draw_old_data(run_plan& plan, random_stream random) {
+  if (plan.options.durable > 0 && random.chance(0.2))
+    plan.old_protocol
+        = protocol_to_use(random.between(protocol_in_use_since - 1, protocol_oldest - 1));
+}
+
 /// Chooses the trials that follow the fault phase. They are slow, so a run has only some.
 inline void draw_rest(run_plan& plan, random_stream random) {
   plan.calm = random.chance(0.25) ? 100 : 20;
@@ -316,6 +326,7 @@ inline void draw_zones(run_plan& plan, random_stream random) {
   detail::draw_lease(plan, random.fork("lease"));
   detail::draw_updates(plan, random.fork("updates"));
   detail::draw_founders(plan, random.fork("founders"));
+  detail::draw_old_data(plan, random.fork("old data"));
   detail::draw_extras(plan, random.fork("extras"));
   detail::draw_zones(plan, random.fork("zones"));
   return plan;

@@ -115,6 +115,8 @@ namespace detail {
           {"chunks of replaced snapshots", s.seen.replaced_chunks},
           {"pulls with several replies", s.seen.pulls_ahead},
           {"turns for snapshots", s.seen.turns},
+          {"old data raised", s.seen.raises},
+          {"protocols updated", s.seen.protocols},
           {"clusters recovered", s.recovery.recoveries},
           {"uncommitted logs recovered", s.recovery.uncommitted_kept},
           {"backups restored", s.recovery.restores},

@@ -36,27 +36,24 @@ public:
     process* now = nullptr; ///< its newest process
   };
 
-  static constexpr std::uint32_t newest_protocol = protocol::version_max;
-
   /// Starts a process, with the ports of all nodes and `more_seeds` as its seeds.
-  process& start(data_directory in, port_number port, std::uint32_t version = newest_protocol,
+  process& start(data_directory in, port_number port,
                  const std::vector<port_number>& more_seeds = {}) {
     start_order how{.expect = static_cast<std::uint32_t>(nodes.size())};
     for (const auto& n : nodes)
       how.contacts.push_back({n.port});
     for (const auto seed : more_seeds)
       how.contacts.push_back({seed});
-    return start(std::move(in), port, version, std::move(how));
+    return start(std::move(in), port, std::move(how));
   }
 
   /// Starts a process with the options `how`.
-  process& start(data_directory in, port_number port, std::uint32_t version, start_order how) {
+  process& start(data_directory in, port_number port, start_order how) {
     const bool resumes
         = !in.life.retired && find_own_record(in.life.disk->recover(), in.life.self.id);
     const auto before = resumes ? std::nullopt : draw_identity(in);
     how = in.life.plan(std::move(how), before);
     in.life.self.address = protocol::to_address({"host", port, in.life.self.id});
-    in.life.self.protocol_version = version;
     in.starts = with_start(std::move(in.starts), {.resumes = resumes,
                                                   .since_1970 = (net.now() - instant{}) / 1us * 1us,
                                                   .random = random.next(),

@@ -59,10 +59,7 @@ public:
           const start_order& how, random_stream random)
       : data{std::move(in)}, net_{net}, rules_{rules}, random_{random},
         node_{make_node(options, data.life, how, make_port(tally{}), random_)},
-        switchboard_{{.protocol_max = self().protocol_version,
-                      .id = self().id,
-                      .start = self().start,
-                      .name = self().name},
+        switchboard_{{.id = self().id, .start = self().start, .name = self().name},
                      {},
                      random_source{random_.next()},
                      {data.starts, self().address},
@@ -268,7 +265,7 @@ private:
     const auto seating = seats(*known.first);
     for (const auto& m : known.first->members)
       members[m.id]
-          = {m.name, protocol::endpoint_of(m.address), m.protocol_version,
+          = {m.name, protocol::endpoint_of(m.address),
              !has_vote(*known.first, m.id) && seating.claim_of(m.id) != claim::temporary_listener};
     switchboard_.learn(known.first->cluster, std::move(members), view.leader);
   }

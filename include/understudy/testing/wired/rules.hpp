@@ -64,7 +64,6 @@ public:
 
   void sent(const process& from, member_id to, const protocol::frame& what) override {
     letters_.insert(key_of(from, to, what));
-    letters_.insert(key_of(from, to, protocol::for_version(1, what))); // without its tail
   }
 
   void taken(const process& by, line_id over, const peer_message& what) override {

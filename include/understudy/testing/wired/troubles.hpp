@@ -59,15 +59,11 @@ private:
   }
 
   void make_troubles() {
-    constexpr std::array kinds{&troubled_run::honest_faults,
-                               &troubled_run::honest_faults,
-                               &troubled_run::older_protocol,
-                               &troubled_run::clone_beside_original,
-                               &troubled_run::clone_after_original,
-                               &troubled_run::clone_behind_partition,
-                               &troubled_run::restore_backup,
-                               &troubled_run::restore_after_promise,
-                               &troubled_run::clone_all};
+    constexpr std::array kinds{
+        &troubled_run::honest_faults,          &troubled_run::honest_faults,
+        &troubled_run::clone_beside_original,  &troubled_run::clone_after_original,
+        &troubled_run::clone_behind_partition, &troubled_run::restore_backup,
+        &troubled_run::restore_after_promise,  &troubled_run::clone_all};
     pause();
     restart(random.pick(nodes)); // often while the nodes found their cluster
     come_to_rest();
@@ -168,14 +164,6 @@ private:
       restart(n);
   }
 
-  void older_protocol(node& n) {
-    note("runs an older protocol");
-    crash(n);
-    n.now = &start(n.now->data, n.port, random.between(1U, 3U));
-    pause();
-    restart(n);
-  }
-
   // -- copies -------------------------------------------------------------------------------------
 
   process& start_copy(data_directory copy, port_number port) {
@@ -207,7 +195,7 @@ private:
     const auto& original = *leader().now;
     note("clones the only voter " + label(original));
     ++done_.only_voter;
-    auto& clone = start(original.data.copy(random), free_port(), newest_protocol, start_order{});
+    auto& clone = start(original.data.copy(random), free_port(), start_order{});
     rules.suspects.insert(&clone);
     net.run_until([&] { return !clone.runs || clone.core().leads(); }, 20s);
     if (clone.runs)
@@ -239,8 +227,7 @@ private:
       net.partition(ports);
     std::vector<const process*> clones;
     for (std::size_t i = 0; i < originals.size(); ++i) {
-      clones.push_back(
-          &start(originals[i].now->data.copy(random), ports[i], newest_protocol, ports));
+      clones.push_back(&start(originals[i].now->data.copy(random), ports[i], ports));
       rules.suspects.insert(clones.back());
       rules.forks.insert(clones.back());
     }

@@ -21,12 +21,15 @@ EXAMPLES
     nodectl --admin 127.0.0.1:9080 status
 
   Another node, which enters the cluster through a running node:
-    node --name b --seed 10.0.0.1:7000 --listen 10.0.0.2:7000 --cluster-key /etc/cluster.key
+    node --name b --seed 10.0.0.1:7000 --listen 10.0.0.2:7000 --cluster-key /etc/cluster.key \
+        --data /var/lib/b
 
   Three hosts with the same file, for all starts. The command line overrides the file:
     node --config node.toml
       expect = 3
       seed   = ["a.example:7000", "b.example:7000", "c.example:7000"]
+      data   = "/var/lib/understudy"
+    nodectl --admin 127.0.0.1:9080 bootstrap    # once, at one of them
 
   docs/README.md is the complete manual.
 )";

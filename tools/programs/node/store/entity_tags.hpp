@@ -64,7 +64,7 @@ preconditions_of(const http_request& asked, const std::string& key) {
       return understudy::fail(understudy::errc::invalid_option,
                               std::string{"the header "} + name
                                   + " must be * or tags in quotes such as \"12\", but is '"
-                                  + text->substr(0, 80) + "'");
+                                  + understudy::detail::cut_text(*text, 80) + "'");
     tests.push_back({what, key, *revisions});
   }
   return tests;

@@ -28,8 +28,8 @@ template <class Fields>
   if (name == "claimed")
     return unique_until::claimed;
   if (name != "done")
-    from.refuse("unique_until must be done, failed or claimed, but is '" + name.substr(0, 80)
-                + "'");
+    from.refuse("unique_until must be done, failed or claimed, but is '"
+                + understudy::detail::cut_text(name, 80) + "'");
   return unique_until::done;
 }
 

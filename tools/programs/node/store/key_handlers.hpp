@@ -50,7 +50,6 @@ using understudy::receipt;
   return with_tag(std::move(answer), entry.revision);
 }
 
-/// A leader with an older build cannot decode `read`, and receives `get` instead.
 inline void get(http_call& c) {
   const auto key = c.key();
   const auto tests = c.parameters.take(preconditions_of(c.asked, key));
@@ -58,16 +57,9 @@ inline void get(http_call& c) {
   const auto limit = c.parameters.limit();
   if (!c.is_valid())
     return;
-  const auto finish = [=, &store = c.api.store, to = c.reply](auto got) {
+  const auto finish = [=, to = c.reply](auto got) {
     const auto make = [&](key_value::found one) { return value_answer(std::move(one), tests); };
-    if (got || got.error().code != errc::undecodable)
-      return to(http_call::read_answer(std::move(got), how, make));
-    store.query(key_value::get{key}, how, limit, [=](auto older) {
-      to(http_call::read_answer(std::move(older), how, [&](key_value::lookup one) {
-        return value_answer(
-            {one.value ? std::optional{key_entry{std::move(*one.value)}} : std::nullopt}, tests);
-      }));
-    });
+    to(http_call::read_answer(std::move(got), how, make));
   };
   c.api.store.query(key_value::read{key}, how, limit, finish);
 }

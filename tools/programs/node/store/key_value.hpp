@@ -34,7 +34,7 @@ struct key_value : table_checks {
   using applied_at = understudy::applied_at;
 
   static constexpr std::uint32_t machine_version = table_version;
-  static constexpr std::uint32_t sessions_since = std::min(table_version, 3U);
+  static constexpr std::uint32_t sessions_since = 3;
   static constexpr understudy::interval time_step = std::chrono::seconds{1};
   static constexpr bool idle_ticks = false;
   static constexpr bool quick_checks = true;

@@ -38,7 +38,7 @@ struct lease {
 
   template <class Archive> void serialize(Archive& archive) {
     archive(ttl, since, holder, token);
-    serialize_from_5(archive, owner, ticket);
+    archive(understudy::added_in<5>(owner, ticket));
   }
 };
 

@@ -200,7 +200,7 @@ private:
 
     template <class Archive> void serialize(Archive& archive) {
       archive(value, until, wish);
-      serialize_from_5(archive, owner);
+      archive(understudy::added_in<5>(owner));
     }
   };
 
@@ -215,7 +215,7 @@ private:
     friend auto operator<=>(const waiter_name&, const waiter_name&) = default;
     template <class Archive> void serialize(Archive& archive) {
       archive(session, key);
-      serialize_from_5(archive, owner);
+      archive(understudy::added_in<5>(owner));
     }
   };
 

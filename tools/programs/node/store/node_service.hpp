@@ -24,8 +24,8 @@
 #include <variant>
 #include <vector>
 
-UNDERSTUDY_MESSAGES(node_program_store, node_program::transact_and_push,
-                    node_program::transacted_and_pushed)
+UNDERSTUDY_MESSAGES_OF(node_program_store, node_program::transact_and_push,
+                       node_program::transacted_and_pushed)
 
 namespace node_program {
 

@@ -28,8 +28,8 @@ namespace node_program {
   const auto digits = std::string_view{*cursor}.substr(cursor->empty() ? 0 : 1);
   auto name = understudy::detail::bytes_from_hex(digits).value_or("");
   if (cursor_after(name) != *cursor)
-    from.refuse("cursor must be the field 'cursor' of a page, but is '" + cursor->substr(0, 80)
-                + "'");
+    from.refuse("cursor must be the field 'cursor' of a page, but is '"
+                + understudy::detail::cut_text(*cursor, 80) + "'");
   return name;
 }
 

@@ -30,12 +30,6 @@ inline constexpr understudy::interval state_read_limit = std::chrono::seconds{1}
   return c.parameters.pause("delay", key_value::ttl_max);
 }
 
-/// Returns true if the cluster uses this table version. Until then, its leader may lack the
-/// requests of that version.
-[[nodiscard]] inline bool uses_version(const service& store, std::uint32_t version) {
-  return store.status().machine_version >= version;
-}
-
 [[nodiscard]] inline http_answer push_answer(const pushed_job& done, const receipt& at) {
   return write_answer(done.job.is_new ? verdict::created : verdict::done, at, push_fields(done),
                       result_of(done.job));
@@ -54,7 +48,7 @@ inline void enqueue(http_call& c, job_queue::enqueue job) {
     const auto answer = [to, at = done->receipt](const pushed_job& result) {
       to(or_internal_error([&] { return with_index(push_answer(result, at), at.index); }));
     };
-    if (done->value.is_new || !uses_version(store, 6))
+    if (done->value.is_new)
       return answer({done->value});
     const understudy::read_options after_push{.consistency = understudy::consistency::session,
                                               .at_least = done->receipt.index};
@@ -121,7 +115,7 @@ inline void put_back(http_call& c) {
 }
 
 inline void fail(http_call& c) {
-  const auto reason = c.asked.body.substr(0, job_queue::reason_bytes_max);
+  const auto reason = understudy::detail::cut_text(c.asked.body, job_queue::reason_bytes_max);
   change_job(c, job_queue::fail{c.key(), {c.parameters.number("token")}, reason}, "claim_ended");
 }
 
@@ -159,10 +153,6 @@ fields_of(const understudy::structures::queue_counts& now) {
           {"waiters", now.waiters}};
 }
 
-[[nodiscard]] inline nlohmann::ordered_json fields_of(const job_queue::summary& now) {
-  return fields_of(now.counts);
-}
-
 [[nodiscard]] inline nlohmann::ordered_json fields_of(const job_queue::queue_description& now) {
   auto fields = fields_of(now.counts);
   fields["paused"] = now.paused;
@@ -171,8 +161,7 @@ fields_of(const understudy::structures::queue_counts& now) {
 
 inline void count(http_call& c) {
   const auto answer = [](const auto& now) { return http_answer{.body = dump(fields_of(now))}; };
-  uses_version(c.api.store, 6) ? c.read(job_queue::describe_queue{c.key()}, answer)
-                               : c.read(job_queue::count{c.key()}, answer);
+  c.read(job_queue::describe_queue{c.key()}, answer);
 }
 
 [[nodiscard]] inline std::uint32_t page_limit(http_call& c) {
@@ -187,8 +176,8 @@ inline void count(http_call& c) {
   return {.body = "{\"" + name + "\":[" + items + R"(],"more":)" + more + "}\n"};
 }
 
-template <class List> void list_queues_with(http_call& c) {
-  c.read(List{page_start(c.parameters), page_limit(c)}, [](const auto& page) {
+inline void list_queues(http_call& c) {
+  c.read(job_queue::describe_queues{page_start(c.parameters), page_limit(c)}, [](const auto& page) {
     std::string items;
     for (const auto& one : page.queues)
       add_to_list(items, '{' + bytes_field("queue", one.key) + R"(,"ready_age":)"
@@ -197,40 +186,28 @@ template <class List> void list_queues_with(http_call& c) {
   });
 }
 
-inline void list_queues(http_call& c) {
-  uses_version(c.api.store, 6) ? list_queues_with<job_queue::describe_queues>(c)
-                               : list_queues_with<job_queue::list_queues>(c);
-}
-
 [[nodiscard]] inline understudy::structures::job_state state_of(call_parameters& from) {
   const auto name = from.text("state").value_or("failed");
   const auto found = std::ranges::find(job_state_names, name);
   if (found == job_state_names.end())
-    from.refuse("state must be delayed, ready, claimed or failed, but is '" + name.substr(0, 80)
-                + "'");
+    from.refuse("state must be delayed, ready, claimed or failed, but is '"
+                + understudy::detail::cut_text(name, 80) + "'");
   return static_cast<understudy::structures::job_state>(found - job_state_names.begin());
 }
 
-template <class List> void list_with(http_call& c) {
+inline void list(http_call& c) {
   const auto after = c.parameters.number("cursor", c.parameters.number("after", 0));
-  const List asked{c.key(), state_of(c.parameters), {after}, page_limit(c)};
-  c.read(asked, [](const typename List::reply& page) {
+  const job_queue::list_details asked{c.key(), state_of(c.parameters), {after}, page_limit(c)};
+  c.read(asked, [](const job_queue::list_details::reply& page) {
     std::string items;
     for (const auto& job : page.jobs) {
       auto fields = claim_handlers::job_fields(job);
-      if constexpr (requires { job.reason; }) {
-        fields += job.unique_id.empty() ? "" : ',' + bytes_field("unique_id", job.unique_id);
-        fields += job.reason.empty() ? "" : ',' + bytes_field("reason", job.reason);
-      }
+      fields += job.unique_id.empty() ? "" : ',' + bytes_field("unique_id", job.unique_id);
+      fields += job.reason.empty() ? "" : ',' + bytes_field("reason", job.reason);
       add_to_list(items, '{' + fields + '}');
     }
     return page_answer("jobs", items, page.more ? std::to_string(page.jobs.back().id.value) : "");
   });
-}
-
-inline void list(http_call& c) {
-  uses_version(c.api.store, 5) ? list_with<job_queue::list_details>(c)
-                               : list_with<job_queue::list>(c);
 }
 
 /// Returns the response to one step of a purge or of a revival.

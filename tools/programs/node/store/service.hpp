@@ -8,9 +8,9 @@
 
 #include <understudy/api/calls.hpp>
 #include <understudy/change.hpp>
-#include <understudy/routes.hpp>
 #include <understudy/status/status.hpp>
 
+#include "../library.hpp"
 #include "store_machine.hpp"
 
 #include <cstddef>

@@ -31,7 +31,7 @@ struct rate_table : understudy::structures::limiter<> {
 };
 
 /// The table was released by itself up to version 3.
-struct table_member : understudy::adopted<key_value, std::min(table_version, 3U)> {};
+struct table_member : understudy::adopted<key_value, 3> {};
 struct queue_member : understudy::as_member<1, job_queue> {};
 struct rate_member : understudy::as_member<2, rate_table> {};
 
@@ -73,9 +73,6 @@ struct transact_and_push {
   template <class Archive> void serialize(Archive& archive) { archive(keys, then, otherwise); }
 };
 
-#if NODE_MACHINE_VERSION == 1
-struct store_machine : understudy::combined<store_machine, table_member> {};
-#else
 struct store_machine
     : understudy::combined<store_machine, table_member, queue_member, rate_member> {
   static constexpr std::uint32_t machine_version = table_version;
@@ -101,6 +98,5 @@ private:
     return with_state(all.apply<queue_member>(job_queue::enqueue_unique{what.job, what.until}));
   }
 };
-#endif
 
 } // namespace node_program

@@ -39,7 +39,7 @@ struct table_requests {
       archive(what, number);
       // Clients of table versions 1 and 2 refuse a reply with added fields.
       if (Archive::is_loading::value || !moves.handed.empty() || !moves.dismissed.empty())
-        serialize_added(archive, moves);
+        archive(understudy::added_in<4>(moves));
     }
   };
 
@@ -50,7 +50,7 @@ struct table_requests {
 
     template <class Archive> void serialize(Archive& archive) {
       archive(key);
-      serialize_added(archive, moves);
+      archive(understudy::added_in<4>(moves));
     }
   };
 
@@ -61,7 +61,7 @@ struct table_requests {
 
     template <class Archive> void serialize(Archive& archive) {
       archive(keys);
-      serialize_added(archive, moves);
+      archive(understudy::added_in<4>(moves));
     }
   };
 
@@ -140,7 +140,7 @@ struct table_requests {
     owner_id owner = 0;
     template <class Archive> void serialize(Archive& archive) {
       archive(key, value, ttl);
-      serialize_from_5(archive, owner);
+      archive(understudy::added_in<5>(owner));
     }
   };
 
@@ -152,7 +152,7 @@ struct table_requests {
     owner_id owner = 0;
     template <class Archive> void serialize(Archive& archive) {
       archive(key);
-      serialize_from_5(archive, owner);
+      archive(understudy::added_in<5>(owner));
     }
   };
 
@@ -203,7 +203,7 @@ struct table_requests {
     owner_id owner = 0;
     template <class Archive> void serialize(Archive& archive) {
       archive(key, value, ttl, wait);
-      serialize_from_5(archive, owner);
+      archive(understudy::added_in<5>(owner));
     }
   };
 
@@ -270,12 +270,9 @@ struct table_requests {
     template <class Archive> void serialize(Archive& archive) { archive(keys, limit, with_values); }
   };
 
-  using commands
-      = std::conditional_t<table_version == 1,
-                           understudy::commands<put, erase, compare_and_set, add, limit>,
-                           understudy::commands<put, erase, compare_and_set, add, limit, clear,
-                                                put_for, touch, lock, unlock, compare_and_set_for,
-                                                add_for, transact, enter_line, attend, leave_line>>;
+  using commands = understudy::commands<put, erase, compare_and_set, add, limit, clear, put_for,
+                                        touch, lock, unlock, compare_and_set_for, add_for, transact,
+                                        enter_line, attend, leave_line>;
   using queries = understudy::queries<get, size, read, list>;
 };
 

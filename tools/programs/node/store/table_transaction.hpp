@@ -65,7 +65,7 @@ struct key_step {
 
   template <class Archive> void serialize(Archive& archive) {
     archive(what, key, value, ttl, by);
-    serialize_from_5(archive, keep_ttl);
+    archive(understudy::added_in<5>(keep_ttl));
   }
 };
 

@@ -17,25 +17,13 @@
 #include <string_view>
 #include <vector>
 
-/// Version 1 builds the program without the later commands. Tests use it to update a cluster.
-#ifndef NODE_MACHINE_VERSION
-#define NODE_MACHINE_VERSION 6
-#endif
-
 namespace node_program {
 
 /// Version 2 added `clear`. Version 3 added times to live and locks. Version 4 added revisions,
 /// transactions, lines of waiters, queues and rate limits. Version 5 hides expired keys before they
 /// are deleted, and added `keep_ttl`, pushes in transactions, owners of locks, and version 2 of the
 /// structures. Version 6 added version 3 of the queue.
-inline constexpr std::uint32_t table_version = NODE_MACHINE_VERSION;
-
-/// Adds the fields that exist from version 5 on.
-template <class Archive, class... Fields>
-void serialize_from_5(Archive& archive, Fields&... fields) {
-  if constexpr (table_version >= 5)
-    archive(understudy::added_in<5>(fields...));
-}
+inline constexpr std::uint32_t table_version = 6;
 
 /// The result of a write. The numbers are part of the reply format and never change.
 enum class verdict : std::uint8_t {
@@ -99,7 +87,7 @@ struct line_place {
 
   template <class Archive> void serialize(Archive& archive) {
     archive(key, session, ticket, attendant);
-    serialize_from_5(archive, owner);
+    archive(understudy::added_in<5>(owner));
   }
 };
 
@@ -119,11 +107,5 @@ struct line_moves {
 
   template <class Archive> void serialize(Archive& archive) { archive(handed, dismissed); }
 };
-
-/// Adds `moves` to a result that older versions have without them.
-template <class Archive> void serialize_added(Archive& archive, line_moves& moves) {
-  if constexpr (table_version >= 4)
-    archive(understudy::added_in<4>(moves));
-}
 
 } // namespace node_program

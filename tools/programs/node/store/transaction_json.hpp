@@ -64,8 +64,8 @@ namespace detail {
     return {add, from.bytes("key"), {}, ttl(), from.number<std::int64_t>("by"), keeps()};
   }
   if (op != "get" && op != "head" && op != "delete")
-    from.refuse("'op' must be get, head, put, add, delete or push, but is '" + op.substr(0, 80)
-                + "'");
+    from.refuse("'op' must be get, head, put, add, delete or push, but is '"
+                + understudy::detail::cut_text(op, 80) + "'");
   from.only({"op", "key", "key_base64"});
   return {op == "get" ? get : op == "head" ? describe : erase, from.bytes("key")};
 }

@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: BSL-1.0
-#pragma once
-
-// Released programs include this path.
-#include <understudy/status/readiness.hpp>

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Keeps the results of an attempt's queries until its next request takes them to `mailboxes`.
+
+#include <understudy/core/coded_reason.hpp>
+#include <understudy/core/digest.hpp>
+#include <understudy/structures/mailboxes/journal_requests.hpp>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace understudy::structures::mail {
+
+/// The handler that sends a request. It has terms from version 6 of `mailboxes` on.
+struct inner_origin : asker {
+  std::optional<request_terms> terms = {};
+};
+
+} // namespace understudy::structures::mail
+
+namespace understudy::structures::detail {
+
+class attempt_journal {
+public:
+  /// Maximum size of the results between two requests. A command must also hold the request.
+  static constexpr std::uint64_t seen_bytes_max = 512 << 10;
+
+  /// Returns the key under which an earlier attempt has stored the result of the next query.
+  [[nodiscard]] std::string key_for(const std::string& target, const bytes& query) {
+    const auto digest = digest_of(query.view(), digest_of(bytes{target}.view()));
+    const auto count = size_ > seen_bytes_max ? 0 : asked_[digest]++;
+    return mail::observation::mark + std::to_string(digest) + ' ' + std::to_string(count);
+  }
+
+  /// Returns false once `mailboxes` cannot have the result of a further query.
+  [[nodiscard]] bool may_replay() const { return may_replay_ && size_ <= seen_bytes_max; }
+
+  /// Returns the earlier result, if there is one.
+  [[nodiscard]] std::optional<expected<bytes>> replay(const mail::read_observation::reply& got) {
+    may_replay_ = got.has_any;
+    if (!got.found)
+      return std::nullopt;
+    if (got.found->error == errc::none)
+      return got.found->body;
+    failure why{got.found->error, std::string{got.found->body.text()}};
+    understudy::detail::take_code(why);
+    return tl::unexpected{std::move(why)};
+  }
+
+  /// Takes each result that the handler gets, also an earlier one.
+  void note(std::string key, const expected<bytes>& got) {
+    mail::observation added{std::move(key), got ? errc::none : got.error().code,
+                            got ? *got : bytes{understudy::detail::coded_text(got.error())}};
+    size_ += added.key.size() + added.body.size();
+    if (size_ <= seen_bytes_max)
+      seen_.push_back(std::move(added));
+  }
+
+  /// Returns the results for the next request.
+  [[nodiscard]] expected<std::vector<mail::observation>> take() {
+    if (size_ > seen_bytes_max)
+      return fail(errc::too_large, "the results of me.query before a me.request exceed "
+                                       + std::to_string(seen_bytes_max)
+                                       + " bytes: query less, or continue in a further message");
+    size_ = 0;
+    return std::exchange(seen_, {});
+  }
+
+private:
+  std::map<std::uint64_t, std::uint64_t> asked_; ///< how often, by the digest of a query
+  std::vector<mail::observation> seen_;
+  std::uint64_t size_ = 0;
+  bool may_replay_ = true;
+};
+
+} // namespace understudy::structures::detail

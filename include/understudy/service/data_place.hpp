@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Decides where a service keeps its data, and whether its bootstrap waits for an operator.
+///
+/// A service with only loopback ports is a first try or a test, so it needs no option for either.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/http/port_checks.hpp>
+#include <understudy/service/service_options.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <filesystem>
+#include <string>
+
+namespace understudy::detail {
+
+[[nodiscard]] inline bool is_beyond_loopback(const service_options& o) {
+  const std::array all{o.tcp.listen, o.tcp.advertise, o.admin.listen, o.admin.probes};
+  return std::ranges::any_of(all, [](const std::string& address) {
+    web::complaint_list reported; // by the check of each option
+    const auto at = web::address_of({}, address, reported);
+    return at && !protocol::is_loopback(at->host);
+  });
+}
+
+/// Fails with `invalid_option` if the options could lose data that the user expects to keep.
+[[nodiscard]] inline expected<void> check_data_place(const service_options& o) {
+  const auto memory = o.directory_option.starts_with("--") ? "--in-memory" : "understudy.in-memory";
+  const bool is_durable = !o.node.directory.empty() || o.node.store;
+  if (o.in_memory && is_durable)
+    return fail(errc::invalid_option,
+                o.directory_option + " and " + memory + " are both set; remove one of them");
+  if (o.in_memory && (!o.recover.empty() || o.node.recover))
+    return fail(errc::invalid_option, std::string{"the recovered data would end with the process; "}
+                                          + "replace " + memory + " with " + o.directory_option);
+  if (!o.in_memory && !is_durable && is_beyond_loopback(o))
+    return fail(errc::invalid_option, "a node with a port beyond loopback needs "
+                                          + o.directory_option
+                                          + " with a directory on a volume, or " + memory
+                                          + " if its data may end with the process");
+  return {};
+}
+
+/// Checks the options as `check_data_place` does, and completes them. Creates the default
+/// directory.
+[[nodiscard]] inline expected<void> complete_data_place(service_options& o) {
+  if (auto good = check_data_place(o); !good || o.in_memory)
+    return good;
+  o.node.monitor.awaits_bootstrap = is_beyond_loopback(o);
+  if (!o.node.directory.empty() || o.node.store)
+    return {};
+  auto name = (o.node.name.empty() ? program_invocation_short_name : o.node.name) + ".data";
+  std::ranges::replace(name, '/', '_');
+  std::error_code why;
+  o.node.directory = (std::filesystem::current_path(why) / name).string();
+  if (std::filesystem::create_directory(o.node.directory, why); why)
+    return fail(errc::storage_failed, "cannot create " + o.node.directory + ": " + why.message()
+                                          + "; set " + o.directory_option);
+  web::event_log{o.log_level}.line(
+      web::level::info, "default_directory",
+      {{"data", o.node.directory}, {"detail", o.directory_option + " chooses another one"}});
+  return {};
+}
+
+} // namespace understudy::detail

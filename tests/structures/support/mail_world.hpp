@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Simulates a sound cluster around one `mailboxes`: a clock, a log, and the leader's real reports.
+///
+/// Only the processes of the hosts fail here. So a run can demand exact times and counts, which the
+/// faults of a `simulated_run` would excuse.
+
+#include <understudy/machine_code.hpp>
+#include <understudy/membership/administration/silence_reporter.hpp>
+#include <understudy/structures/mailboxes.hpp>
+#include <understudy/testing/common/random.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace structure_support {
+
+using namespace understudy;
+namespace mail = structures::mail;
+
+class mail_world {
+public:
+  using taker = std::function<void(const expected<reply>&)>;
+  static constexpr interval election_timeout = std::chrono::milliseconds{600};
+
+  mail_world(std::uint64_t seed, std::uint32_t format) : random{seed}, format_{format} {
+    boxes.use_version(format);
+  }
+
+  [[nodiscard]] instant now() const { return now_; }
+  [[nodiscard]] static std::vector<member_id> nodes() { return {}; }
+  [[nodiscard]] static bool runs(member_id) { return true; }
+
+  void schedule(interval delay, std::function<void()> task) {
+    events_.emplace(now_ + delay, std::move(task));
+  }
+
+  void run_for(interval time) {
+    const auto end = now_ + time;
+    while (!events_.empty() && events_.begin()->first <= end) {
+      const auto next = events_.extract(events_.begin());
+      now_ = next.key();
+      next.mapped()();
+    }
+    now_ = end;
+  }
+
+  void call(member_id, request_body what, taker then) {
+    schedule(latency(), [this, what = std::move(what), then = std::move(then)] {
+      if (const auto* written = std::get_if<command>(&what))
+        answer(apply(written->body), then);
+      else
+        ask(std::get<query>(what), then);
+    });
+  }
+
+  template <class Command> void submit(const Command& what) {
+    static_cast<void>(apply(encode_command<structures::mailboxes>(what)));
+  }
+
+  template <class Query> [[nodiscard]] typename Query::reply read(const Query& what) const {
+    return detail::ask_of(boxes, what, read_at{index_, stamp()});
+  }
+
+  /// Replaces the state by that of its snapshot.
+  void reload() {
+    boxes = wire::decode<structures::mailboxes>(wire::encode(boxes).view()).value();
+    boxes.use_version(format_);
+  }
+
+  // -- the leader, which has no host --------------------------------------------------------------
+
+  /// The leader and the first two nodes vote.
+  void use_nodes(const std::vector<member_id>& all, bool is_durable) {
+    configuration next{.members = {{.id = leader, .durable = is_durable}},
+                       .voters = {leader, all.at(0), all.at(1)}};
+    next.machine_version = structures::mailboxes::machine_version;
+    next.protocol_version = format_ >= 6 ? protocol_newest : protocol_oldest;
+    for (const auto id : all)
+      next.members.push_back({.id = id, .durable = is_durable});
+    view_.committed = view_.newest = {{1}, std::make_shared<const configuration>(std::move(next))};
+  }
+
+  void on_refusal(member_id node) { ends_.lost({node, true}, view_, now_); }
+  void on_connection(member_id node) { ends_.connected(node); }
+
+  /// Runs the leader's monitor, which has just heard these nodes.
+  void monitor(const std::vector<member_id>& heard) {
+    view_.peers.clear();
+    for (const auto id : heard) {
+      view_.peers.push_back({.id = id, .in_contact = true});
+      reporter_.probed(id, now_);
+    }
+    outbox out;
+    const monitor_context context{leader, view_, signs_, now_, tickets_, notes_, out};
+    for (const auto who : ends_.pump(context))
+      detail::silence_reporter::report_end(who, options_, context, ends_);
+    reporter_.pump(options_, context, ends_);
+    for (auto& one : out.notices)
+      if (const auto* report = one.as<local_call>())
+        static_cast<void>(apply(std::get<command>(report->body).body));
+    if (const auto due = boxes.due(); due && *due <= stamp())
+      submit(mail::leave{}); // any entry shows the time
+  }
+
+  testing::random_stream random;
+  structures::mailboxes boxes;
+  /// Takes each command that has succeeded, with its reply.
+  std::function<void(const bytes& command, const bytes& reply)> on_applied;
+
+private:
+  static constexpr member_id leader{1'000};
+
+  [[nodiscard]] log_time stamp() const { return {now_.time_since_epoch()}; }
+  [[nodiscard]] interval latency() {
+    return random.between(std::chrono::microseconds{100}, std::chrono::milliseconds{3});
+  }
+
+  expected<bytes> apply(const bytes& body) {
+    view_.last.index = ++index_;
+    const applied_at at{.index = index_, .stamp = stamp()};
+    while (boxes.due() && *boxes.due() <= at.stamp)
+      boxes.expire(at);
+    auto done = apply_command(boxes, body, at);
+    if (done)
+      on_applied(body, *done);
+    for (const auto& [asked, then] : std::exchange(polls_, {}))
+      ask(asked, then);
+    return done;
+  }
+
+  void ask(const query& what, const taker& then) {
+    if (what.consistency == consistency::session && what.at_least > index_)
+      polls_.emplace_back(what, then);
+    else
+      answer(answer_query(boxes, what.body, {index_, stamp()}), then);
+  }
+
+  void answer(const expected<bytes>& result, const taker& then) {
+    schedule(latency(), [then, got = result.map([this](const bytes& body) {
+               return reply{body, index_};
+             })] { then(got); });
+  }
+
+  std::uint32_t format_;
+  instant now_{std::chrono::hours{1}};
+  log_index index_{1};
+  std::multimap<instant, std::function<void()>> events_;
+  std::vector<std::pair<query, taker>> polls_;
+
+  monitor_options options_{.election_timeout = election_timeout,
+                           .encode_silence = detail::encode_silence<structures::mailboxes>};
+  core_view view_{.term = {1}, .leads = true};
+  signs_of_life signs_;
+  ticket_sequence tickets_;
+  journal notes_;
+  detail::end_watch ends_;
+  detail::silence_reporter reporter_;
+};
+
+} // namespace structure_support

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Reads and prints the requests that the handlers of unfinished messages have made.
+
+#include "data_client.hpp"
+#include "data_text.hpp"
+
+#include <map>
+#include <ostream>
+#include <string>
+#include <vector>
+
+namespace nodectl {
+
+/// Takes the reply to an erasure.
+inline void print_abandoned(const json_tree& done, std::ostream& out) {
+  for (const auto& one : done["abandoned"].items)
+    out << "abandoned: " << request_line(one) << " (for message " << printable(one["asker_id"].text)
+        << " to " << escaped(one.bytes_in("asker")) << ')' << std::endl;
+}
+
+/// Each function throws `command_end` if it fails.
+class actor_requests {
+public:
+  /// Reads those of the names with this prefix. A cluster has none before `finish-update`.
+  actor_requests(data_client& service, const std::string& prefix) {
+    const auto query = service.mailboxes() + "list_requests";
+    std::string from;
+    for (bool has_more = service.lists_journals(); has_more; has_more = !from.empty()) {
+      const auto page = service.reply_to(query, bytes_field("prefix", prefix) + ','
+                                                    + bytes_field("from", from));
+      for (const auto& one : page["items"].items) {
+        by_message_[one["asker_id"].text].push_back(one);
+        if (one["is_awaited"].text == "true")
+          awaited_[one.bytes_in("asker")] = one;
+      }
+      from = page["next"].text;
+    }
+  }
+
+  /// Returns the field `requests` for a message.
+  [[nodiscard]] json_tree of(const json_tree& message) const {
+    const auto found = by_message_.find(message["id"].text);
+    return {json_tree::kind::array,
+            {},
+            "requests",
+            found == by_message_.end() ? std::vector<json_tree>{} : found->second};
+  }
+
+  /// Returns the field `waits_for` for a name, which is null unless its first message waits.
+  [[nodiscard]] json_tree awaited_by(const json_tree& actor) const {
+    const auto found = awaited_.find(actor.bytes_in("name"));
+    auto field = found == awaited_.end() ? json_tree{} : found->second;
+    field.name = "waits_for";
+    return field;
+  }
+
+private:
+  std::map<std::string, std::vector<json_tree>> by_message_;
+  std::map<std::string, json_tree> awaited_; ///< by the name that waits
+};
+
+} // namespace nodectl

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+/// \file
+/// Keeps `backup --replace` from destroying the last backup of another cluster.
+
+#include <understudy/core/errors.hpp>
+#include <understudy/recovery/remains_image.hpp>
+
+#include <filesystem>
+#include <string>
+#include <system_error>
+
+namespace nodectl {
+
+/// Returns the id of the cluster in `data`, or `unknown`.
+[[nodiscard]] inline std::string cluster_in(const understudy::remains& data) {
+  const auto roster = data.members().content;
+  return roster ? std::to_string(roster->cluster.value) : "unknown";
+}
+
+/// Renames the file at `path`, unless it is missing, empty or a backup of the cluster of `next`.
+/// Returns its new path, or an empty text. A file that this build cannot read may be of a newer
+/// release, so it is renamed too.
+[[nodiscard]] inline understudy::expected<std::string>
+set_aside_foreign(const std::string& path, const understudy::remains& next) {
+  namespace files = std::filesystem;
+  std::error_code why;
+  if (!files::is_regular_file(path, why) || files::is_empty(path, why))
+    return std::string{};
+  const auto cluster = understudy::open_remains(path).map(cluster_in).value_or("unknown");
+  if (cluster == cluster_in(next))
+    return std::string{};
+  const auto first_choice = path + ".cluster-" + cluster;
+  auto aside = first_choice;
+  for (int copy = 2; files::exists(aside, why); ++copy)
+    aside = first_choice + '.' + std::to_string(copy);
+  if (files::rename(path, aside, why); why)
+    return fail(understudy::errc::storage_failed,
+                "cannot rename " + path
+                    + ", which is not a backup of this cluster: " + why.message());
+  return aside;
+}
+
+} // namespace nodectl
