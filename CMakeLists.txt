@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSL-1.0
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # The version is stated once, in the header.
 file(STRINGS include/understudy/version.hpp understudy_version
@@ -9,6 +9,13 @@ list(JOIN understudy_version "." understudy_version)
 
 project(understudy VERSION ${understudy_version} LANGUAGES CXX
   DESCRIPTION "A Raft group with listeners that step in, as CAF actors")
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16
+    OR CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22)
+  message(FATAL_ERROR "understudy needs g++ 16 or clang 22, "
+    "but ${CMAKE_CXX_COMPILER} has version ${CMAKE_CXX_COMPILER_VERSION}")
+endif()
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # no file imports a module, and a scan reads each file twice
 
 option(UNDERSTUDY_CAF "Provide the modules that need CAF" ON)
 option(UNDERSTUDY_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
@@ -50,7 +57,7 @@ endif()
 add_library(understudy_pure INTERFACE)
 add_library(understudy::pure ALIAS understudy_pure)
 set_target_properties(understudy_pure PROPERTIES EXPORT_NAME pure)
-target_compile_features(understudy_pure INTERFACE cxx_std_20)
+target_compile_features(understudy_pure INTERFACE cxx_std_23)
 list(TRANSFORM understudy_pure_headers PREPEND include/ OUTPUT_VARIABLE files)
 target_sources(understudy_pure INTERFACE FILE_SET HEADERS BASE_DIRS include FILES ${files})
 target_link_libraries(understudy_pure INTERFACE

@@ -61,7 +61,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes libboost-dev libssl-dev nlohmann-json3-dev
-          g++ -std=c++20 -fsyntax-only -Werror=deprecated-declarations -Iinclude \
+          g++ -std=c++23 -fsyntax-only -Werror=deprecated-declarations -Iinclude \
             -isystem "$VCPKG_INSTALLATION_ROOT/installed/x64-linux/include" tests/docs/readme.cpp
 
   # The two commands of the README and the tutorial, with the compilers of newer systems.

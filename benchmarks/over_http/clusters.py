@@ -12,7 +12,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 RESTATE = ROOT / "build/restate"
-RESTATE_PACKAGES = ["@restatedev/restate-server@1.8.1", "@restatedev/restate-sdk@1.17.2"]
+RESTATE_PACKAGES = ["@restatedev/restate-server@1.8.1", "@restatedev/restate-sdk@1.18.4"]
 
 
 def free_ports(count: int) -> list[int]:
@@ -86,8 +86,8 @@ class Restate(Cluster):
     @staticmethod
     def install() -> None:
         found = subprocess.getoutput("npm --version >/dev/null && node --version")
-        if not found.startswith("v") or int(found[1:].partition(".")[0]) < 22:
-            raise SystemExit(f"Restate needs npm and Node.js 22 or later in PATH; found: {found}")
+        if not found.startswith("v") or int(found[1:].partition(".")[0]) < 26:
+            raise SystemExit(f"Restate needs npm and Node.js 26 or later in PATH; found: {found}")
         if not (RESTATE / "node_modules").exists():
             subprocess.run(["npm", "install", "--ignore-scripts", "--prefix", str(RESTATE),
                             *RESTATE_PACKAGES], check=True)

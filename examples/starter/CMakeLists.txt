@@ -1,5 +1,5 @@
 # A service to copy: see docs/start/tutorial.md of understudy.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(guest_carts LANGUAGES CXX)
 
 find_package(understudy 0.11 REQUIRED COMPONENTS service)

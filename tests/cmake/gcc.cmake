@@ -1,6 +1,6 @@
 # The tests that only g++ builds, because most users compile with it. They form the stage gcc.
 
-# g++ 12 has miscompiled the containers at a single level of optimization.
+# A compiler can miscompile the containers at a single level of optimization.
 understudy_glob(sources . containers/*_test.cpp)
 foreach(level IN ITEMS O0 Og O1 O2 O3 Os)
   set(program test_containers_${level})
@@ -15,20 +15,18 @@ if(NOT TARGET node)
   return()
 endif()
 
-# The stage `warnings` only parses the engine and every header. The stage `newest` also parses the
-# README's service, the starter and both programs, which other tests build with the oldest g++.
-add_library(gcc_warnings OBJECT EXCLUDE_FROM_ALL install/engine.cpp)
-if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-  set(readme "${PROJECT_SOURCE_DIR}/README.md")
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${readme}")
-  file(READ "${readme}" text)
-  string(REGEX MATCH "```cpp\n([^`]*)" _ "${text}")
-  file(CONFIGURE OUTPUT readme_service.cpp CONTENT "${CMAKE_MATCH_1}" @ONLY)
-  understudy_glob(starter "${PROJECT_SOURCE_DIR}/examples/starter" *.cpp)
-  list(TRANSFORM starter PREPEND "${PROJECT_SOURCE_DIR}/examples/starter/")
-  target_sources(gcc_warnings PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter}
-    $<TARGET_PROPERTY:node,SOURCES> $<TARGET_PROPERTY:nodectl,SOURCES>)
-endif()
+# The stages `warnings` and `newest` only parse the engine, every header, the README's service, the
+# starter and both programs.
+set(readme "${PROJECT_SOURCE_DIR}/README.md")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${readme}")
+file(READ "${readme}" text)
+string(REGEX MATCH "```cpp\n([^`]*)" _ "${text}")
+file(CONFIGURE OUTPUT readme_service.cpp CONTENT "${CMAKE_MATCH_1}" @ONLY)
+understudy_glob(starter "${PROJECT_SOURCE_DIR}/examples/starter" *.cpp)
+list(TRANSFORM starter PREPEND "${PROJECT_SOURCE_DIR}/examples/starter/")
+add_library(gcc_warnings OBJECT EXCLUDE_FROM_ALL install/engine.cpp
+  "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter}
+  $<TARGET_PROPERTY:node,SOURCES> $<TARGET_PROPERTY:nodectl,SOURCES>)
 target_link_libraries(gcc_warnings PRIVATE understudy_dev understudy::service CLI11::CLI11)
 target_compile_definitions(gcc_warnings PRIVATE UNDERSTUDY_COMPILED)
 set_target_properties(gcc_warnings PROPERTIES COMPILE_WARNING_AS_ERROR ON

@@ -62,19 +62,19 @@ endif()
 # So no header that the supervisor includes may include node_body.hpp.
 if(UNDERSTUDY_CAF)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
-  understudy_test(headers.no_cycle "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -MM ${caf_flags}
+  understudy_test(headers.no_cycle "${CMAKE_CXX_COMPILER}" -std=c++23 -x c++ -MM ${caf_flags}
     "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/actors/node_actors.hpp")
   set_tests_properties(headers.no_cycle PROPERTIES FAIL_REGULAR_EXPRESSION "node_body")
 
-  understudy_test(headers.light_service "${CMAKE_CXX_COMPILER}" -std=c++20 -x c++ -M
+  understudy_test(headers.light_service "${CMAKE_CXX_COMPILER}" -std=c++23 -x c++ -M
     ${caf_flags} -DUNDERSTUDY_COMPILED "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
   set_tests_properties(headers.light_service PROPERTIES
     FAIL_REGULAR_EXPRESSION "/boost/;/nlohmann/")
 
   # The names of unused structures would collide with a program's own names.
-  understudy_test(headers.service_without_structures "${CMAKE_CXX_COMPILER}" -std=c++20
+  understudy_test(headers.service_without_structures "${CMAKE_CXX_COMPILER}" -std=c++23
     -x c++ -MM ${caf_flags} "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
   set_tests_properties(headers.service_without_structures PROPERTIES

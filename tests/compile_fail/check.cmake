@@ -15,7 +15,7 @@ list(TRANSFORM INCLUDES PREPEND -I)
 # Uses the C locale, because the quotes around names in the output depend on the locale.
 execute_process(
   COMMAND "${CMAKE_COMMAND}" -E env LC_ALL=C
-    "${COMPILER}" -std=c++20 -fsyntax-only -DUNDERSTUDY_COMPILED ${INCLUDES} "${SOURCE}"
+    "${COMPILER}" -std=c++23 -fsyntax-only -DUNDERSTUDY_COMPILED ${INCLUDES} "${SOURCE}"
   RESULT_VARIABLE result OUTPUT_VARIABLE output ERROR_VARIABLE output)
 
 if(result EQUAL 0)

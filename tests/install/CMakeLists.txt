@@ -4,7 +4,7 @@
 #   compiled      find_package, with the compiled engine
 #   pure          find_package without CAF
 #   subdirectory  add_subdirectory
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 
 if(CONSUME STREQUAL "subdirectory")

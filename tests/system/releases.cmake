@@ -15,7 +15,7 @@ target_link_libraries(readme_service PRIVATE understudy::compiled_service)
 
 add_library(dies_at_sync MODULE "${folder}/dies_at_sync.cpp")
 target_link_libraries(dies_at_sync PRIVATE understudy_warnings)
-target_compile_features(dies_at_sync PRIVATE cxx_std_20)
+target_compile_features(dies_at_sync PRIVATE cxx_std_23)
 understudy_test(releases.stored_data "${folder}/stored_data" ${node} ${nodectl}
   $<TARGET_FILE:readme_service> $<TARGET_FILE:orders> $<TARGET_FILE:dies_at_sync>)
 

@@ -4,9 +4,7 @@
 
 add_library(understudy_warnings INTERFACE)
 target_compile_options(understudy_warnings INTERFACE
-  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wnon-virtual-dtor
-  # g++ 12 wrongly reports overlapping copies in std::string's concatenation (GCC bug 105651).
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wnon-virtual-dtor)
 
 add_library(understudy_dev INTERFACE)
 target_link_libraries(understudy_dev INTERFACE understudy_warnings)
@@ -43,11 +41,7 @@ macro(understudy_require part)
   endforeach()
 endmacro()
 
-# Older versions of CMake lack this name, and newer versions warn of SQLite::SQLite3.
 find_package(SQLite3 QUIET)
-if(SQLite3_FOUND AND NOT TARGET SQLite3::SQLite3)
-  add_library(SQLite3::SQLite3 ALIAS SQLite::SQLite3)
-endif()
 
 include(UnderstudySharedCode)
 

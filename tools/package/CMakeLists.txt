@@ -44,7 +44,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_NAME libunderstudy-dev)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_UNSPECIFIED_DESCRIPTION
-  "The headers and static libraries to replicate a state machine in C++20.")
+  "The headers and static libraries to replicate a state machine in C++23.")
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS
   "libcaf-dev, libcereal-dev, libexpected-dev, libssl-dev, libxxhash-dev, nlohmann-json3-dev")
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_RECOMMENDS libboost-dev) # for the component service

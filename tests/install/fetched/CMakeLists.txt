@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(service LANGUAGES CXX)
 
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
