@@ -56,6 +56,7 @@ public:
     if (is_storm_)
       settle();
     seen_["doubts"] += doubts;
+    seen_["followers"] += followers;
     seen_["transfers"] += ledger_.transfers();
     return broken_;
   }
@@ -63,7 +64,6 @@ public:
 private:
   static constexpr interval lease = 10s;
   static constexpr const char* always_on = "quick/on";
-  static constexpr const char* poisoned = "last/poisoned";
   /// A handler asks only the next kind, so no chain is a circle.
   static constexpr std::array<const char*, 3> chain_kinds{"first", "middle", "last"};
 
@@ -94,7 +94,7 @@ private:
       at.id = {all_.size() + 1};
     mail::host_terms terms{lease, handle_limit, 20s, 5s, 1'000, {always_on}};
     for (const auto* kind : {"first", "middle", "last", "quick", "account", "transfer"})
-      terms.kinds[kind] = {3, {100ms, 1s}};
+      terms.kinds[kind] = {3, {100ms, 1s}, false, kind == quick_kind || kind == account_kind};
     terms.origin = {at.id, random().next()};
     terms.contact_limit = mail_world::election_timeout;
     at.process = &all_.emplace_back(
@@ -184,6 +184,22 @@ private:
     }
     for (auto left = random().below(5); left > 0; --left)
       transfer();
+    if (random().chance(0.5))
+      flood_account();
+  }
+
+  /// Most of these messages run ahead. Some fail, and some cancel the timer of an earlier one.
+  void flood_account() {
+    const auto name = "account/" + std::to_string(random().below(4));
+    for (auto left = 2 + random().below(30); left > 0; --left)
+      world_.schedule(random().between(0ms, 300ms) * (left % 2), [this, name] {
+        post({{.name = name,
+               .time = random().between(0ms, 2ms),
+               .checks_hold = random().chance(0.1),
+               .sets_timer = random().chance(0.2),
+               .cents = static_cast<int>(random().below(81)) - 40,
+               .failures = random().chance(0.03) ? 1U : 0U}});
+      });
   }
 
   /// Outside a storm, a transfer may fail once, but has no fault that sets it aside.
@@ -217,10 +233,15 @@ private:
   /// Sends a message whose handler crashes. Another name may ask for it.
   void poison() {
     chain_steps made{
-        {poisoned, random().between(0ms, 400ms), random().chance(0.5), false, false, true}};
+        {poisoned_, random().between(0ms, 400ms), random().chance(0.5), false, false, true}};
     if (random().chance(0.3))
       made.insert(made.begin(), {"middle/customer"});
+    const auto neighbors = mail::kind_in(poisoned_) == quick_kind ? random().below(5) : 0;
+    for (auto left = neighbors; left > 0; --left)
+      world_.submit(letter_for({{poisoned_}}));
     world_.submit(letter_for(made));
+    for (auto left = neighbors / 2; left > 0; --left)
+      world_.submit(letter_for({{poisoned_}}));
   }
 
   /// Requires that these names handle a message from now within `limit`.
@@ -294,14 +315,14 @@ private:
 
   /// An operator who ends a trial, or begins it again, allows further deaths.
   void repair(const mail::address& name, const auto& command) {
-    if (std::string_view{poisoned}.starts_with(name))
+    if (std::string_view{poisoned_}.starts_with(name))
       excuse();
     world_.submit(command);
   }
 
   /// The handler of the first message may already run.
   void excuse() {
-    const auto waiting = world_.read(mail::describe_name{.name = poisoned}).messages;
+    const auto waiting = world_.read(mail::describe_name{.name = poisoned_}).messages;
     excused_ = waiting.empty() ? excused_ : waiting.front().id;
     deaths_.clear();
     name_deaths_ = 0;
@@ -309,7 +330,7 @@ private:
 
   void operate() {
     const std::vector all(names_.begin(), names_.end());
-    const auto name = names_.empty() || random().chance(0.3) ? poisoned : random().pick(all);
+    const auto name = names_.empty() || random().chance(0.3) ? poisoned_ : random().pick(all);
     const auto waiting = world_.read(mail::describe_name{.name = name}).messages;
     const auto aside = world_.read(mail::list_aside{}).items;
     const auto dead = aside.empty() ? mail::list_aside::item{.to = "none"} : random().pick(aside);
@@ -369,7 +390,7 @@ private:
   /// Without `includes_poisoned`, it leaves the pause that the cluster has given to that name.
   void resume_all(bool includes_poisoned) {
     for (const auto& one : world_.read(mail::list_pauses{}).items) {
-      if (one.name == poisoned && !includes_poisoned)
+      if (one.name == poisoned_ && !includes_poisoned)
         continue;
       repair(one.name, mail::resume_names{.name = one.name, .is_prefix = one.is_prefix});
       note_fault();
@@ -380,7 +401,7 @@ private:
 
   void follow(const bytes& command, const bytes& reply) {
     const auto what = decode_command<mailboxes>(command).value();
-    ledger_.follow(what, reply);
+    ledger_.follow(world_, what, reply);
     if (const auto* report = std::get_if<mail::report_end>(&what))
       knows_risk_ = knows_risk_ || (report->node && report->defers_trials);
     knows_risk_ = knows_risk_ || std::holds_alternative<mail::report_end_timed>(what);
@@ -415,8 +436,12 @@ private:
     require(world_.read(mail::get_usage{}).hosts == nodes_.size(), "A8: a host has not returned");
     broken_.merge(ledger_.audit(world_));
     seen_["requests of dead letters"] += world_.read(mail::list_requests{}).items.size();
-    for (const auto& one : world_.read(mail::list_aside{}).items)
+    for (const auto& one : world_.read(mail::list_aside{}).items) {
+      require(is_storm_ || one.to != poisoned_
+                  || wire::decode<chain_steps>(one.body.data.view()).value().front().crashes,
+              "A25: a message is set aside with the culprit of its run");
       erase(one);
+    }
   }
 
   mail_world world_;
@@ -425,6 +450,7 @@ private:
   money_ledger ledger_;
   const bool is_storm_ = random().chance(0.6);
   const bool is_durable_ = random().chance(0.7);
+  const char* const poisoned_ = random().chance(0.7) ? "last/poisoned" : "quick/poisoned";
   std::deque<world_process> all_;
   std::deque<node> nodes_;
   std::set<mail::address> names_; ///< the healthy names that have got messages
@@ -438,7 +464,7 @@ private:
   std::set<std::string> broken_;
 };
 
-TEST_CASE("A7 to A9, A18, A21 to A24: an incident costs only the names that it concerns") {
+TEST_CASE("A7 to A9, A18, A21 to A25: an incident costs only the names that it concerns") {
   using test_support::number_from;
   const auto first = number_from("UNDERSTUDY_SEED", 1);
   const auto seeds = number_from("UNDERSTUDY_STRUCTURE_SEEDS", 40);
@@ -451,7 +477,7 @@ TEST_CASE("A7 to A9, A18, A21 to A24: an incident costs only the names that it c
     text += (text.empty() ? "" : ", ") + std::to_string(times) + " " + std::string{event};
   MESSAGE(text);
   for (const auto* event : {"crashes", "doubts", "trials", "reports during a risk", "transfers",
-                            "requests of dead letters", "timed reports"})
+                            "requests of dead letters", "timed reports", "followers"})
     CHECK_MESSAGE((seen[event] > 0 || seeds < 40), "the runs had no ", std::string{event});
 }
 

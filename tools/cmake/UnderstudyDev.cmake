@@ -4,7 +4,9 @@
 
 add_library(understudy_warnings INTERFACE)
 target_compile_options(understudy_warnings INTERFACE
-  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wnon-virtual-dtor)
+  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wnon-virtual-dtor
+  # The macros of doctest and of Google Benchmark use __COUNTER__.
+  $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
 
 add_library(understudy_dev INTERFACE)
 target_link_libraries(understudy_dev INTERFACE understudy_warnings)

@@ -261,7 +261,7 @@ private:
 
   /// Adds elements of a sibling to child `i`. Returns the node at which the descent continues.
   [[nodiscard]] node* refill(node& parent, std::size_t i) {
-    const auto left = std::max<std::size_t>(i, 1) - 1; // g++ 12.2 miscompiles `i > 0 ? i - 1 : i`
+    const auto left = std::max<std::size_t>(i, 1) - 1;
     enter(parent.child(left));
     enter(parent.child(left + 1));
     revise();

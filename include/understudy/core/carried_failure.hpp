@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <cstdint>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -17,7 +18,9 @@ struct carried_failure : std::runtime_error {
   }
 
   std::string command_name;
-  std::string submitter; ///< the carrier sets it
+  // The carrier sets the next fields.
+  std::string submitter;
+  std::uint64_t attempt = 0; ///< tells the results of one submitter apart
 };
 
 } // namespace understudy::detail

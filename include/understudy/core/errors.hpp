@@ -172,7 +172,7 @@ struct failure {
   template <class Archive> void serialize(Archive& archive) { archive(code, detail, leader); }
 };
 
-/// A value or a `failure`. Stands in for std::expected, which C++20 lacks.
+/// A value or a `failure`. It is no std::expected, because applications call its `map`.
 template <class T> using expected = tl::expected<T, failure>;
 
 /// Returns an error that converts to any `expected`.

@@ -20,7 +20,7 @@ template <class Tag> struct counter {
   std::uint64_t value = 0;
 
   [[nodiscard]] constexpr counter next() const { return {value + 1}; }
-  /// Returns the preceding value, or 0 for 0. g++ 12.2 can miscompile the same with `?:`.
+  /// Returns the preceding value, or 0 for 0.
   [[nodiscard]] constexpr counter previous() const { return {value - std::uint64_t{value != 0}}; }
   constexpr counter& operator++() {
     ++value;

@@ -32,8 +32,7 @@ struct served_kind {
   std::shared_ptr<const std::vector<std::string>> type_names; ///< of its messages
 
   [[nodiscard]] const char* type_of(const mail::timed_work& what) const {
-    const auto parts = wire::split_request(what.body.view());
-    return parts && parts->tag < type_names->size() ? (*type_names)[parts->tag].c_str() : "unknown";
+    return type_in(*type_names, what);
   }
 };
 
@@ -92,8 +91,8 @@ public:
       serving_.link->has_doubted = false;
     }
     post_from_outside(forget_type(actor_),
-                      actor_task{[&to = serving_, what, type = kind_.type_of(what), version] {
-                        to.handle(what, type, version);
+                      actor_task{[&to = serving_, work = what, version]() mutable {
+                        to.handle(std::move(work), version);
                       }});
   }
 

@@ -7,6 +7,7 @@
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/tools/handler_trace.hpp>
 #include <understudy/named/host/host_driver.hpp>
+#include <understudy/wire/request.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -15,7 +16,9 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <stop_token>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -98,6 +101,13 @@ struct field_resets {
   }
 };
 
+/// Returns the name of a message's type. `names` has those of its kind.
+[[nodiscard]] inline const char* type_in(const std::vector<std::string>& names,
+                                         const mail::timed_work& of) {
+  const auto parts = wire::split_request(of.body.view());
+  return parts && parts->tag < names.size() ? names[parts->tag].c_str() : "unknown";
+}
+
 class open_calls;
 
 /// Only the open message and the fields from `is_discarded` on change.
@@ -109,6 +119,7 @@ struct host_link : understudy::detail::handler_trace {
 
   // These functions reach the host from any thread.
   virtual void report(mail::timed_result what) = 0;
+  virtual void report_followed(mail::timed_result what, interval took) = 0;
   virtual void report_step(handler_step what) = 0;
   virtual void report_reset(wire::detail::type_lister* of, std::uint32_t version) = 0;
   virtual void report_end(std::string reason) = 0;
@@ -118,6 +129,8 @@ struct host_link : understudy::detail::handler_trace {
   fencing_token token;
   singleton_lease lease;
   field_resets resets = {};
+  /// Those of its messages. `type` points into them.
+  std::shared_ptr<const std::vector<std::string>> type_names = nullptr;
   std::shared_ptr<open_calls> calls = nullptr;
   std::atomic<bool> is_discarded = false;
   std::atomic<bool> is_doubted;           ///< a silent host may still run this name
@@ -129,6 +142,7 @@ struct host_link : understudy::detail::handler_trace {
   thread_grant grant = {};
   /// The positions of the messages with blocking handlers. Only the actor uses them.
   std::vector<std::size_t> blocking_tags = {};
+  std::set<std::size_t> promising_tags = {}; ///< likewise, for handlers that can return a promise
 
   /// Returns the actor whose message is open in the calling thread, or null.
   [[nodiscard]] static host_link* of_this_thread() {
@@ -138,6 +152,12 @@ struct host_link : understudy::detail::handler_trace {
 
   [[nodiscard]] bool is_blocking(std::size_t tag) const {
     return std::find(blocking_tags.begin(), blocking_tags.end(), tag) != blocking_tags.end();
+  }
+
+  /// Returns true if the handler of a message can end after it has left its thread of CAF.
+  [[nodiscard]] bool may_wait(const mail::timed_work& of) const {
+    const auto parts = wire::split_request(of.body.view());
+    return parts && (is_blocking(parts->tag) || promising_tags.contains(parts->tag));
   }
 
   [[nodiscard]] bool is_held() const { return !is_discarded && lease.is_held(); }

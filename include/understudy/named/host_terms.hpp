@@ -92,7 +92,8 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
       return fail(errc::invalid_option, "two kinds have the name " + one.name);
     if (const auto bad = check(one.options))
       return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
-    terms.kinds[one.name] = {one.options.attempts, one.options.pauses, one.options.retries_errors};
+    terms.kinds[one.name] = {one.options.attempts, one.options.pauses, one.options.retries_errors,
+                             one.options.runs_ahead};
     for (const auto& name : one.options.always_on)
       terms.always_on.push_back(one.name + "/" + name);
   }

@@ -70,6 +70,10 @@ struct kind_options {
   bool retries_errors = false;
   /// Maximum number of blocking handlers that run in one host, from 1 to 10,000.
   std::size_t threads_max = 256;
+  /// A name begins its next message before the last result has committed. If that result fails, the
+  /// later messages run again. So set it only if the handlers have no effect outside the cluster.
+  /// Blocking handlers still wait, and so do those that can return a promise.
+  bool runs_ahead = false;
 };
 
 /// The result of `kind`.

@@ -174,6 +174,11 @@ private:
         to.host_->on_handled(actor, std::move(what), to.clock().now());
       });
     }
+    void report_followed(mail::timed_result what, interval took) override {
+      tell([&to = to_, actor = number, what = std::move(what), took]() mutable {
+        to.host_->on_followed(actor, std::move(what), took, to.clock().now());
+      });
+    }
     void report_step(handler_step what) override {
       tell([&to = to_, of = name, actor = number, what] {
         to.host_->on_step(of, actor, what, to.clock().now());
@@ -219,7 +224,8 @@ private:
   std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
     const std::shared_ptr<host_link> link = std::make_shared<actor_link>(*this, what);
     const auto& kind = kind_of(what.name);
-    link->calls = std::make_shared<open_calls>(plan_->port, kind.type_names);
+    link->type_names = kind.type_names;
+    link->calls = std::make_shared<open_calls>(plan_->port);
     const auto actor
         = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor(

@@ -119,13 +119,16 @@ template <class M, class Handler>
   }
 }
 
+template <class Handler, class M>
+inline constexpr bool may_promise
+    = !std::is_convertible_v<std::invoke_result_t<Handler&, M&>, mail::reply_of<M>>;
+
 /// Returns `handler` with the exact signature for `M`.
 template <class M, class Handler>
 [[nodiscard]] auto typed_handler(Handler handler, std::shared_ptr<serving_state> own) {
   return [handler, own = std::move(own)](M& what) mutable -> caf::result<mail::reply_of<M>> {
-    using result_type = std::invoke_result_t<Handler&, M&>;
     auto result = call_handler<M>(handler, what, *own);
-    own->on_return(!std::is_convertible_v<result_type, mail::reply_of<M>>);
+    own->on_return(may_promise<Handler, M>);
     return result;
   };
 }
@@ -168,13 +171,14 @@ template <class Handler, class... Ms>
 void add_handler(caf::message_handler& all, const Handler& handler,
                  const std::shared_ptr<serving_state>& own, commands<Ms...>) {
   [[maybe_unused]] const auto add_for = [&]<class M>(std::type_identity<M>) {
-    if constexpr (has_handler<M, Handler>)
+    if constexpr (has_handler<M, Handler>) {
+      constexpr auto tag = understudy::detail::list_traits<commands<Ms...>>::template position<M>;
       all = all.or_else(caf::message_handler{typed_handler<M>(handler, own)});
-    if constexpr (has_handler<M, Handler> && is_blocking<Handler>)
-      if (constexpr auto tag
-          = understudy::detail::list_traits<commands<Ms...>>::template position<M>;
-          !own->link->is_blocking(tag))
+      if (is_blocking<Handler> && !own->link->is_blocking(tag))
         own->link->blocking_tags.push_back(tag);
+      if (may_promise<Handler, M>)
+        own->link->promising_tags.insert(tag);
+    }
   };
   if constexpr ((has_handler<Ms, Handler> || ...))
     (add_for(std::type_identity<Ms>{}), ...);

@@ -60,8 +60,7 @@ public:
     bool fills_pool = false; ///< all threads of the pool wait for targets that need one
   };
 
-  open_calls(std::weak_ptr<call_port> to, std::shared_ptr<const void> type_names)
-      : port{std::move(to)}, type_names_{std::move(type_names)} {}
+  explicit open_calls(std::weak_ptr<call_port> to) : port{std::move(to)} {}
 
   /// Takes the thread of the blocking handler that begins.
   void use(std::weak_ptr<blocking_pool::place> place) {
@@ -133,7 +132,6 @@ private:
     return stop_.second;
   }
 
-  const std::shared_ptr<const void> type_names_; ///< `handler_trace::type` points into them
   std::pair<std::uint64_t, std::stop_source> stop_{0, std::nostopstate}; ///< of one message
   mutable std::mutex mutex_;
   std::weak_ptr<blocking_pool::place> place_;

@@ -69,6 +69,14 @@ struct open_message {
   std::string caller = {};
 };
 
+/// The followers of the message that the host has given the actor.
+struct open_run {
+  std::vector<mail::timed_work> followers = {};
+  std::size_t begun = 0;
+  std::uint64_t bytes = 0; ///< of the results so far
+  instant began = {};
+};
+
 /// A blocking handler with its message.
 struct blocking_call {
   std::function<caf::message()> run; ///< returns the reply or an error
@@ -89,20 +97,12 @@ public:
     stored_ = stored ? *stored : save();
   }
 
-  void begin(const mail::timed_work& what) {
+  void begin_run(mail::timed_work first) {
     report_stray_change();
-    link->clock.enter(self->clock().now());
-    current = {what.id,         what.salt,        what.age,    what.failures + what.deferrals + 1,
-               what.is_suspect, what.format >= 6, what.read_at};
-    current.caller = what.caller;
-    effects = mail::timed_result{{what.of}};
-    if (current.has_journal)
-      effects->again = mail::retry_terms::of_run(link->number.value);
-    link->needs_keys.store(false, std::memory_order_relaxed);
-    link->acts_outside.store(false, std::memory_order_relaxed);
-    link->message = what.id.value;
-    link->is_trial.store(what.is_suspect, std::memory_order_relaxed);
-    deliver(what.body);
+    run_ = {.began = self->clock().now()};
+    if (!first.followers.empty() && !link->may_wait(first))
+      run_.followers = std::move(first.followers);
+    begin(first, run_.began);
   }
 
   /// Returns the effects of the current message. Without one, it ends the actor and returns null.
@@ -278,13 +278,53 @@ private:
                    "lost: keep the message open with a promise, or use a blocking handler");
   }
 
+  void begin(const mail::timed_work& what, instant now) {
+    link->clock.enter(now);
+    current = {what.id,
+               what.salt,
+               what.age + (now - run_.began),
+               what.failures + what.deferrals + 1,
+               what.is_suspect,
+               what.format >= 6,
+               what.read_at};
+    current.caller = what.caller;
+    effects = mail::timed_result{{what.of}};
+    if (current.has_journal)
+      effects->again = mail::retry_terms::of_run(link->number.value);
+    link->type.store(type_in(*link->type_names, what), std::memory_order_relaxed);
+    link->needs_keys.store(false, std::memory_order_relaxed);
+    link->acts_outside.store(false, std::memory_order_relaxed);
+    link->message = what.id.value;
+    link->is_trial.store(what.is_suspect, std::memory_order_relaxed);
+    deliver(what.body);
+  }
+
   void report(mail::timed_result what) {
     effects.reset();
     current = {};
     link->message.store(0, std::memory_order_release);
-    link->report(std::move(what));
+    if (!continues_after(what)) {
+      run_ = {};
+      return link->report(std::move(what));
+    }
+    const auto now = self->clock().now();
+    link->report_followed(std::move(what), now - link->clock.read(now).began.value_or(now));
+    const auto next = std::move(run_.followers[run_.begun++]);
+    begin(next, now);
   }
 
+  /// A run ends after a `thread_slice`, so it starves no other name, and keeps no slot from moving.
+  [[nodiscard]] bool continues_after(const mail::timed_result& what) {
+    if (run_.begun == run_.followers.size())
+      return false;
+    run_.bytes += what.total_bytes();
+    return (what.how == mail::ending::handled || what.how == mail::ending::refused)
+           && run_.bytes < mail::batch_bytes_max && !link->may_wait(run_.followers[run_.begun])
+           && !link->has_doubted && link->is_held()
+           && self->clock().now() < run_.began + thread_slice;
+  }
+
+  open_run run_;
   mail::payload stored_;
   std::optional<bytes> before_access_;
 };
@@ -374,14 +414,13 @@ public:
     state_->start(std::exchange(stored_, std::nullopt));
   }
 
-  void handle(const mail::timed_work& what, const char* type, std::uint32_t version) {
+  void handle(mail::timed_work what, std::uint32_t version) {
     if (!link->is_held()) { // such as after a pause of this process
       link->clock.reset();  // so the host counts no attempt
       return quit();
     }
     state_->version = version;
-    link->type.store(type, std::memory_order_relaxed);
-    state_->begin(what);
+    state_->begin_run(std::move(what));
   }
 
   /// Only the start of a `resume` can begin a blocking handler. So this causes a further `resume`

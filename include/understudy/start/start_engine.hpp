@@ -187,7 +187,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   shared->sums = std::make_shared<sum_file>(self.id, options.directory);
   shared->accepts_types = options.accept_types;
   shared->election_timeout = options.core.election_timeout_max;
-  status_notes first; // g++ 12 warns wrongly about an initializer here
+  status_notes first;
   first.begun = system.clock().now();
   first.name = self.name;
   first.pages = options.pages;

@@ -43,7 +43,7 @@ struct tcp_options {
   std::uint32_t protocol_max = newest_protocol();
   /// Limits of connections. Their `certificates` and `connection.trust` are overwritten from the
   /// other options. Connections use at most half of the files that the process may open.
-  protocol::switchboard_options limits = protocol::switchboard_options(); // {} makes g++ 12 warn
+  protocol::switchboard_options limits = {};
   /// Maximum processor time for which a thread of the node polls before it sleeps; 0 to 1 ms.
   /// Threads poll only in a dense stream of requests, to lower the latency. 0 turns polling off.
   interval poll_limit = std::chrono::microseconds{100};

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -37,17 +38,23 @@ struct chain_step {
   /// steps are the wallet, the card and the payee.
   int cents = 0;
   mail::message_number transfer = {}; ///< to which a change of a balance belongs
-  std::uint32_t failures = 0;         ///< of a transfer, after its withdrawal
+  std::uint32_t failures = 0;         ///< at an account, or of a transfer after its withdrawal
   bool has_limit = false;             ///< the requests of a transfer have a time limit
   bool repeats = false;               ///< a transfer only sets a periodic timer for itself
+  int found = 0;                      ///< in the reply of an account: the balance that it has seen
   template <class Archive> void serialize(Archive& archive) {
     archive(name, time, checks_hold, sets_timer, refuses, crashes, cents, transfer, failures,
-            has_limit, repeats);
+            has_limit, repeats, found);
   }
 };
 
 /// A message. Its handler takes the first step, and asks for the rest.
 using chain_steps = std::vector<chain_step>;
+
+/// An operator may have set other bytes.
+[[nodiscard]] inline int balance_in(const std::optional<mail::payload>& state) {
+  return wire::decode<int>(state.value_or(mail::payload{}).data.view()).value_or(100);
+}
 
 class chain_handlers {
 protected:
@@ -72,14 +79,10 @@ protected:
 
   std::size_t threads_max = 1; ///< of each kind in each process
   std::uint64_t doubts = 0;    ///< that handlers have seen
+  std::uint64_t followers = 0; ///< that have run ahead
 
 private:
   using handler_step = structures::detail::handler_step;
-
-  /// An operator may have set other bytes.
-  [[nodiscard]] static int balance_in(const std::optional<mail::payload>& state) {
-    return wire::decode<int>(state.value_or(mail::payload{}).data.view()).value_or(100);
-  }
 
   class actor final : public mail::activation {
   public:
@@ -93,11 +96,9 @@ private:
     ~actor() override { all_.actors_[start_.name].erase(this); }
 
     void handle(const mail::timed_work& what, std::uint32_t) override {
-      work_ = what;
-      steps_ = wire::decode<chain_steps>(what.body.view()).value();
-      began_ = in_.now();
-      has_doubted_ = false;
-      journal_ = {};
+      followers_ = {what.followers.begin(), what.followers.end()};
+      run_ends_ = in_.now() + structures::detail::thread_slice;
+      open(what);
       const bool blocks = mail::kind_in(start_.name) != quick_kind && !is_account();
       report(blocks ? handler_step::needs_thread : handler_step::returned);
       if (!blocks)
@@ -131,6 +132,14 @@ private:
     }
 
   private:
+    void open(const mail::timed_work& what) {
+      work_ = what;
+      steps_ = wire::decode<chain_steps>(what.body.view()).value();
+      began_ = in_.now();
+      has_doubted_ = false;
+      journal_ = {};
+    }
+
     [[nodiscard]] bool is_held() const { return in_.is_held() && !start_.is_doubted; }
 
     [[nodiscard]] bool is_account() const { return mail::kind_in(start_.name) == account_kind; }
@@ -210,13 +219,19 @@ private:
 
     /// The reply is the step, for the ledger.
     void book() {
-      const auto& own = steps_.front();
-      const int next = balance_in(start_.state) + own.cents;
+      auto& own = steps_.front();
+      own.found = balance_in(start_.state);
+      const int next = own.found + own.cents;
+      if (work_.failures < own.failures)
+        return conclude({{.how = mail::ending::crashed}});
       if (next < 0 || own.refuses)
-        return conclude({{.how = mail::ending::refused}});
+        return conclude({{.how = mail::ending::refused, .reply = wire::encode(own)}});
       start_.state = {wire::encode(next)};
-      conclude(
-          {{.reply = wire::encode(own), .state = own.cents != 0 ? start_.state : std::nullopt}});
+      mail::timed_result done{
+          {.reply = wire::encode(own), .state = own.cents != 0 ? start_.state : std::nullopt}};
+      if (own.sets_timer) // this cancels the previous bonus, which may be the next follower
+        done.timers.push_back({"bonus", letter_for({{.name = own.name, .cents = 1}}).body});
+      conclude(std::move(done));
     }
 
     [[nodiscard]] int query_balance(const mail::address& of) {
@@ -279,7 +294,15 @@ private:
       what.of = work_.of;
       if (what.how != mail::ending::crashed && work_.format >= 6)
         what.again = mail::retry_terms::of_run(start_.number.value);
-      in_.host->on_handled(start_.number, std::move(what), in_.now());
+      if (what.how == mail::ending::crashed || followers_.empty() || has_doubted_ || !in_.is_held()
+          || in_.now() >= run_ends_)
+        return in_.host->on_handled(start_.number, std::move(what), in_.now());
+      const auto took = in_.now() - began_;
+      open(followers_.front());
+      followers_.pop_front();
+      ++all_.followers;
+      run();
+      in_.host->on_followed(start_.number, std::move(what), took, in_.now());
     }
 
     chain_handlers& all_;
@@ -288,6 +311,8 @@ private:
     std::shared_ptr<bool> life_ = std::make_shared<bool>();
     std::shared_ptr<bool> thread_;
     mail::timed_work work_;
+    std::deque<mail::timed_work> followers_;
+    instant run_ends_;
     chain_steps steps_;
     structures::detail::attempt_journal journal_;
     instant began_;

@@ -81,7 +81,8 @@ public:
 
   /// The leader and the first two nodes vote.
   void use_nodes(const std::vector<member_id>& all, bool is_durable) {
-    configuration next{.members = {{.id = leader, .durable = is_durable}},
+    configuration next{.cluster = {},
+                       .members = {{.id = leader, .durable = is_durable}},
                        .voters = {leader, all.at(0), all.at(1)}};
     next.machine_version = structures::mailboxes::machine_version;
     next.protocol_version = format_ >= 6 ? protocol_newest : protocol_oldest;

@@ -17,13 +17,23 @@ namespace structure_support {
 
 class money_ledger {
 public:
-  void follow(const any_command<structures::mailboxes>& what, const bytes& reply) {
+  void follow(const mail_world& world, const any_command<structures::mailboxes>& what,
+              const bytes& reply) {
+    if (std::holds_alternative<mail::set_state>(what)
+        || std::holds_alternative<mail::erase_names>(what)
+        || std::holds_alternative<mail::erase_actors>(what))
+      for (auto& [name, balance] : balances_)
+        balance = stored_balance(world, name);
     if (const auto* all = std::get_if<mail::finish_submitting>(&what)) {
       const auto verdicts = decode_reply<mail::finish_submitting>(reply).value().verdicts;
       for (std::size_t i = 0; i < verdicts.size(); ++i)
         if (const auto step = wire::decode<chain_step>(all->results[i].reply.view());
             step && verdicts[i] == mail::verdict::done)
-          book(*step);
+          book(*step, all->results[i].how == mail::ending::handled);
+      for (const auto& one : all->results)
+        if (mail::kind_in(one.of.name) == "account"
+            && balance_of(one.of.name) != stored_balance(world, one.of.name))
+          is_out_of_order_ = true;
     } else if (std::holds_alternative<mail::erase_aside>(what)) {
       note(decode_reply<mail::erase_aside>(reply).value().abandoned);
     } else if (std::holds_alternative<mail::erase_actors>(what)) {
@@ -44,6 +54,8 @@ public:
       note(one.body);
     note(world.read(mail::list_requests{}).items);
     std::set<std::string> broken;
+    if (is_out_of_order_)
+      broken.insert("A25: an account has replied as it would not with one message at a time");
     for (const auto& [id, one] : transfers_) {
       if (one.withdrawals > 1)
         broken.insert("A24: a transfer has paid twice");
@@ -61,8 +73,20 @@ private:
     int withdrawals = 0;
   };
 
-  void book(const chain_step& step) {
-    if (step.cents == 0)
+  [[nodiscard]] static int stored_balance(const mail_world& world, const mail::address& of) {
+    return balance_in(world.read(mail::read_states{{of}}).states.at(0));
+  }
+
+  [[nodiscard]] int& balance_of(const mail::address& name) {
+    return balances_.try_emplace(name, balance_in({})).first->second;
+  }
+
+  void book(const chain_step& step, bool is_handled) {
+    is_out_of_order_ = is_out_of_order_ || step.found != balance_of(step.name);
+    if (step.cents == 0 || !is_handled)
+      return;
+    balance_of(step.name) += step.cents;
+    if (step.transfer.value == 0)
       return;
     transfers_[step.transfer].sum += step.cents;
     transfers_[step.transfer].withdrawals += step.cents < 0 ? 1 : 0;
@@ -74,6 +98,8 @@ private:
   }
 
   std::map<mail::message_number, transfer> transfers_;
+  std::map<mail::address, int> balances_; ///< after the messages that have ended, one at a time
+  bool is_out_of_order_ = false;
   std::set<mail::message_number> told_; ///< the transfers of which an operator knows
 };
 

@@ -41,6 +41,8 @@ public:
   }
 
   expected<void> host(std::vector<hosted_kind> kinds, const host_options& options) override {
+    for (auto& one : kinds)
+      one.options.runs_ahead = false; // a test sees the same results, and each of them by itself
     auto terms = terms_for(kinds, options, log_.kind());
     if (!terms)
       return tl::unexpected{std::move(terms.error())};

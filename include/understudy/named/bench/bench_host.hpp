@@ -81,6 +81,9 @@ private:
     void report(mail::timed_result what) override {
       tell_([&to = to_, by = shared_from_this(), what] { to.on_result(*by, what); });
     }
+    void report_followed(mail::timed_result, interval) override {
+      UNDERSTUDY_ASSERT(false, "no kind of a bench runs ahead");
+    }
     void report_step(handler_step what) override {
       tell_([&to = to_, of = name, actor = number, what] {
         to.host_.on_step(of, actor, what, to.now_);
@@ -106,7 +109,8 @@ private:
   std::unique_ptr<mail::activation> start(const mail::activation_start& what) override {
     const std::shared_ptr<host_link> link = std::make_shared<actor_link>(*this, what);
     const auto& kind = kinds_.find(mail::kind_in(what.name))->second;
-    link->calls = std::make_shared<open_calls>(context_.port, kind.type_names);
+    link->type_names = kind.type_names;
+    link->calls = std::make_shared<open_calls>(context_.port);
     const auto actor
         = context_.system.spawn<serving_actor>(link, kind.given.start, what.state, what.version);
     actor->attach_functor([link](const caf::error& why) { link->report_end(reason_of(why)); });

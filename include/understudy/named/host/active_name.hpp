@@ -8,17 +8,14 @@
 #include <understudy/named/host/slots.hpp>
 
 #include <array>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <list>
 #include <memory>
 #include <optional>
+#include <vector>
 
 namespace understudy::structures::detail {
-
-/// Time for which one round of handlers may occupy each thread of CAF.
-inline constexpr interval thread_slice = std::chrono::milliseconds{10};
 
 struct active_name;
 using name_list = std::list<active_name>;
@@ -55,17 +52,23 @@ struct held_message {
   bool is_allowed = false; ///< it may begin without a claim
 };
 
-/// The data of a name that lasts for one message.
+struct ended_message {
+  mail::timed_result result;
+  instant began;
+  instant ended;
+};
+
+/// The data of a name that lasts for one message and its followers.
 struct attempt_data {
   std::optional<std::optional<mail::payload>> loaded = {}; ///< the state for its next actor
   interval charge{0};                                      ///< its part of `mail_lane::charged`
   std::uint64_t round = 0;                                 ///< in which `charge` counts
   bool has_returned = false;
+  bool has_waited = false; ///< for a thread of its pool, or for its promise
   bool is_on_trial = false;
-  bool goes_alone = false; ///< the cluster has refused a batch with its command
-  instant began = {};
-  instant ended = {};
-  mail::timed_result result = {};
+  bool goes_alone = false;               ///< the cluster has refused a batch with its command
+  instant began = {};                    ///< of the open message
+  std::vector<ended_message> ended = {}; ///< in the order of the mailbox
 };
 
 struct active_name {
@@ -84,6 +87,7 @@ struct active_name {
   bool is_new = false;    ///< the actor has concluded no message
   bool has_state = false; ///< the actor has loaded or committed a state
   mail::turn_number newest = {};
+  std::uint32_t delayed = 0; ///< messages in a row that have long waited for earlier commits
 
   std::optional<held_message> current = {};
   std::optional<held_message> next = {}; ///< can arrive before the reply to `finish`
@@ -95,6 +99,12 @@ struct active_name {
   [[nodiscard]] bool awaits_certainty() const {
     return home->is_doubted && home->doubters.contains(name);
   }
+  /// Returns the current message for position 0, and otherwise one of its followers.
+  [[nodiscard]] const mail::timed_work& work_at(std::size_t position) const {
+    return position == 0 ? current->work : current->work.followers.at(position - 1);
+  }
+  /// Returns the first message without a result.
+  [[nodiscard]] const mail::timed_work& open_work() const { return work_at(attempt.ended.size()); }
   /// Returns the first phase of the current message.
   [[nodiscard]] name_phase queue() const {
     const auto& work = current->work;

@@ -65,12 +65,17 @@ struct failure_policy {
   std::uint32_t attempts = mail::attempts_max;
   std::vector<interval> pauses = {};
   bool retries_errors = false;
+  bool runs_ahead = false;
+
+  [[nodiscard]] bool retries(const mail::timed_result& what, const mail::timed_work& of) const {
+    return retries_errors && is_unheard_error(what, of);
+  }
 
   /// Prepares the result of an actor for `mailboxes`.
   void complete(mail::timed_result& what, const mail::timed_work& of) const {
     if (what.how != mail::ending::handled)
       what.reply = bytes{understudy::detail::cut_text(what.reply.text(), mail::reason_bytes_max)};
-    if (retries_errors && is_unheard_error(what, of))
+    if (retries(what, of))
       what.how = mail::ending::crashed;
     if (is_failure(what))
       what.again = {pause_after(of.failures), attempts};

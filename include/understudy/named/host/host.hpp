@@ -6,8 +6,8 @@
 ///
 /// An actor gets one message at a time, and the host repeats its `finish` until that has a reply.
 /// A result that does not commit discards the actor, and so does an erasure. So the state in an
-/// actor's memory is the stored state whenever it gets a message. A `singleton_runner` keeps the
-/// lease.
+/// actor's memory is the stored state whenever it gets a message. The followers of a message belong
+/// to its attempt, and commit in the same `finish`. A `singleton_runner` keeps the lease.
 ///
 /// A message passes the host's parts in this order: intake, trials or claims, scheduler, results.
 
@@ -56,6 +56,13 @@ public:
     if (const auto found = find(what.of.name, actor);
         found && (*found)->in == detail::name_phase::running)
       life_.on_handled(*found, std::move(what), now);
+  }
+
+  /// Takes a result whose actor continues with the next follower.
+  void on_followed(generation actor, timed_result what, interval took, instant now) {
+    if (const auto found = find(what.of.name, actor);
+        found && (*found)->in == detail::name_phase::running)
+      life_.on_followed(*found, std::move(what), took, now);
   }
 
   void on_ended(const address& name, generation actor, const std::string& reason, instant now) {

@@ -26,6 +26,9 @@ namespace understudy::structures::detail {
 /// Time for which a host waits for the cluster to confirm a lease that has lapsed.
 inline constexpr interval host_lapse_limit = std::chrono::seconds{30};
 
+/// Time for which one round of handlers, or one run, may occupy a thread of CAF.
+inline constexpr interval thread_slice = std::chrono::milliseconds{10};
+
 /// The progress of an actor with its open message. The start of a new actor counts too.
 struct handler_times {
   std::optional<instant> began = {};
@@ -55,6 +58,9 @@ public:
 
   /// Leads to `host::on_handled`, perhaps after `host::on_step`. `version` is the version of the
   /// kinds that is in use. The actor ends instead if the lease has lapsed.
+  ///
+  /// The actor may continue with the followers in their order. Each result but the last then goes
+  /// to `host::on_followed`. It must be a reply or a refusal, from a handler that saw no doubt.
   virtual void handle(const timed_work& what, std::uint32_t version) = 0;
   /// Begins the blocking handler. Returns false if the pool of its kind has no thread for it.
   [[nodiscard]] virtual bool take_thread() = 0;

@@ -86,11 +86,18 @@ private:
     };
     mark(got.reloads, &mail::timed_work::is_replaced);
     mark(got.lone_trials, &mail::timed_work::is_lone_trial);
-    got.replaced_through &= ~work_reply::callers_follow;
-    for (auto* list : {&got.first, &got.pressed})
-      for (auto& one : *list)
-        if (const auto found = got.callers.find(one.of.turn); found != got.callers.end())
-          one.caller = found->second;
+    got.replaced_through &= ~work_reply::more_follows;
+    const auto add_caller = [&](mail::timed_work& to) {
+      if (const auto found = got.callers.find(to.of.turn); found != got.callers.end())
+        to.caller = found->second;
+    };
+    std::ranges::for_each(got.pressed, add_caller);
+    for (auto& one : got.first) {
+      add_caller(one);
+      if (const auto found = got.followers.find(one.of.turn); found != got.followers.end())
+        for (auto& follower : found->second)
+          add_caller(one.followers.emplace_back(std::move(follower)));
+    }
   }
 
   // -- the first reader ---------------------------------------------------------------------------
@@ -267,6 +274,8 @@ private:
     one->newest = of.turn;
     what.work.format = in_.format;
     what.work.read_at = in_.known;
+    for (auto& follower : what.work.followers)
+      follower.format = in_.format;
     life_.offer(one, std::move(what), now);
   }
 

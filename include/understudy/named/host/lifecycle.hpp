@@ -4,8 +4,8 @@
 /// \file
 /// Moves the names of a host between their phases, and starts and ends their actors.
 ///
-/// Invariants: a name has at most one actor, and that actor has at most one message. An attempt
-/// concludes once. `trials_.all` has the names whose attempt `is_on_trial`.
+/// Invariants: a name has at most one actor, and that actor has at most one open message. An
+/// attempt concludes once. `trials_.all` has the names whose attempt `is_on_trial`.
 
 #include <understudy/named/host/name_table.hpp>
 #include <understudy/named/host/update.hpp>
@@ -70,24 +70,25 @@ public:
       names_.move(one, one->actor || one->attempt.loaded ? ready : loading, now);
   }
 
+  /// Ends the open message, and with it the attempt.
   void conclude(name_place one, mail::timed_result what, instant now) {
-    const auto& work = one->current->work;
-    UNDERSTUDY_ASSERT(what.of.turn == work.of.turn, "a result belongs to the current message");
-    if (const auto why = awaited_update(in_, what, work); !why.empty())
+    if (const auto why = awaited_update(in_, what, one->open_work()); !why.empty())
       return defer(one, why, now);
-    one->current->lane->policy->complete(what, work);
-    if (is_failure(what) || is_unheard_error(what, work))
-      warn_of(*one, "has failed: " + std::string{what.reply.text()});
-    if (what.state)
-      look_at_size(*one, *what.state);
-    one->attempt.result = std::move(what);
-    one->is_new = false;
+    add_result(*one, std::move(what), now);
     names_.move(one, concluded, now);
+  }
+
+  /// Discards the results from a position on, and the actor, which has their changes in its memory.
+  void drop_results(active_name& one, std::size_t from, instant now) {
+    auto& all = one.attempt.ended;
+    for (; all.size() > from; all.pop_back())
+      record(one, all.size() - 1, attempt_outcome::discarded, now);
+    one.actor = nullptr;
   }
 
   /// Discards a result that needs a later step of an update. The message runs again after a pause.
   void defer(name_place one, const std::string& reason, instant now) {
-    const auto& work = one->current->work;
+    const auto& work = one->open_work();
     const interval pause = std::chrono::seconds{std::min<std::uint64_t>(work.deferrals + 1, 3)};
     in_.remarks.add("a message of the kind " + std::string{mail::kind_in(one->name)}
                         + " waits until the update is finished: " + reason,
@@ -106,7 +107,7 @@ public:
       one->home->doubters.insert(one->name);
     one->actor = nullptr;
     conclude(one,
-             {{one->current->work.of, mail::ending::crashed}, {}, mail::retry_terms::cut_short()},
+             {{one->open_work().of, mail::ending::crashed}, {}, mail::retry_terms::cut_short()},
              now);
     return true;
   }
@@ -118,16 +119,20 @@ public:
     names_.move(one, beginning, now);
   }
 
-  void record(const active_name& one, attempt_outcome outcome, instant now) {
-    const auto& own = one.attempt;
-    const auto waited = one.current->work.age + (own.began - one.current->aged);
-    in_.driver.record(one.current->work, {outcome, std::max(waited, interval{0}),
-                                          own.ended - own.began, now - own.ended});
+  /// Returns the times of the result at a position of the attempt.
+  attempt_record record(const active_name& one, std::size_t position, attempt_outcome outcome,
+                        instant now) {
+    const auto& own = one.attempt.ended.at(position);
+    const auto& work = one.work_at(position);
+    const auto waited = std::max(work.age + (own.began - one.current->aged), interval{0});
+    const attempt_record times{outcome, waited, own.ended - own.began, now - own.ended};
+    in_.driver.record(work, times);
+    return times;
   }
 
   void warn_of(const active_name& one, const std::string& text) {
-    const auto type = in_.driver.type_of(one.current->work);
-    in_.driver.warn("message " + std::to_string(one.current->work.id.value)
+    const auto type = in_.driver.type_of(one.open_work());
+    in_.driver.warn("message " + std::to_string(one.open_work().id.value)
                     + (type.empty() ? "" : " (" + type + ")") + " to " + one.name + " " + text);
   }
 
@@ -151,6 +156,7 @@ public:
       trials_.newest = nullptr;
     measure(*one, now);
     names_.refund(*one);
+    one->attempt.has_waited = true;
     if (what == handler_step::needs_thread)
       one->is_barred() ? interrupt(one, now) : names_.move(one, blocked, now);
   }
@@ -160,6 +166,17 @@ public:
     measure(*one, now);
     if (!defer_for_doubt(one, now))
       conclude(one, std::move(what), now);
+  }
+
+  /// The run ends with a result that the host turns into a failure or a deferral.
+  void on_followed(name_place one, mail::timed_result what, interval took, instant now) {
+    note_progress(now);
+    one->attempt.began = now - took;
+    const auto& work = one->open_work();
+    if (!one->current->lane->policy->retries(what, work) && awaited_update(in_, what, work).empty())
+      return add_result(*one, std::move(what), now);
+    one->actor = nullptr;
+    conclude(one, std::move(what), now);
   }
 
   /// Kills the actor. An open message that has begun counts a failed attempt, unless `again` is a
@@ -173,13 +190,15 @@ public:
     if (defer_for_doubt(one, now))
       return;
     one->actor = nullptr;
-    conclude(one, {{one->current->work.of, mail::ending::crashed, bytes{reason}}, {}, again}, now);
+    conclude(one, {{one->open_work().of, mail::ending::crashed, bytes{reason}}, {}, again}, now);
   }
 
   /// Kills the actor, and counts no attempt.
   void interrupt(name_place one, instant now) {
     if (one->in == running && measure(*one, now))
-      record(*one, attempt_outcome::discarded, now);
+      one->attempt.ended.push_back({{}, one->attempt.began, now});
+    if (one->in == running)
+      drop_results(*one, 0, now);
     one->actor = nullptr;
     if (one->is(with_handler) || one->in == ready)
       prepare(one, now);
@@ -283,6 +302,18 @@ private:
     one->actor->stop();
   }
 
+  void add_result(active_name& one, mail::timed_result what, instant now) {
+    const auto& work = one.open_work();
+    UNDERSTUDY_ASSERT(what.of.turn == work.of.turn, "a result belongs to the open message");
+    one.current->lane->policy->complete(what, work);
+    if (is_failure(what) || is_unheard_error(what, work))
+      warn_of(one, "has failed: " + std::string{what.reply.text()});
+    if (what.state)
+      look_at_size(one, *what.state);
+    one.attempt.ended.push_back({std::move(what), one.attempt.began, now});
+    one.is_new = false;
+  }
+
   void end_trial(active_name& one) {
     if (trials_.newest == &one)
       trials_.newest = nullptr;
@@ -302,7 +333,6 @@ private:
   bool measure(active_name& one, instant now) {
     const auto [began, on_thread] = one.actor->times(now);
     one.attempt.began = began.value_or(now);
-    one.attempt.ended = now;
     if (!began || std::exchange(one.attempt.has_returned, true))
       return began.has_value();
     auto& lane = *one.current->lane;

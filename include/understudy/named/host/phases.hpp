@@ -12,7 +12,7 @@
 
 namespace understudy::structures::detail {
 
-/// A base class that makes the phases visible. `using enum` in a class crashes g++ 12.
+/// A base class that makes the phases visible.
 struct name_phases {
   enum name_phase : std::uint8_t {
     // Each lane has a queue for these phases.

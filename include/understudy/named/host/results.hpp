@@ -9,6 +9,7 @@
 #include <understudy/named/host/lifecycle.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -35,6 +36,20 @@ public:
   }
 
 private:
+  /// A run claims twice its own length for the next run, within these bounds.
+  static constexpr std::size_t followers_min = 64;
+  static constexpr std::size_t followers_max = 256;
+  /// Followers that all busy names share, because the death of the host makes them suspect.
+  static constexpr std::size_t host_followers_max = 2'048;
+  /// A remark suggests `runs_ahead` after so many messages in a row that have waited so long.
+  static constexpr std::uint32_t delayed_max = 100;
+  static constexpr interval long_wait = std::chrono::seconds{1};
+
+  [[nodiscard]] static bool submits(const active_name& one) {
+    return std::ranges::any_of(one.attempt.ended,
+                               [](const auto& own) { return !own.result.command.empty(); });
+  }
+
   struct batch {
     std::vector<name_place> names = {};
     bool submits = false;
@@ -49,8 +64,9 @@ private:
       const auto one = next++;
       if (one->attempt.goes_alone)
         continue;
-      const auto& what = one->attempt.result;
-      const auto size = what.size() + what.timer_bytes() + what.command.size();
+      std::uint64_t size = 0;
+      for (const auto& own : one->attempt.ended)
+        size += own.result.total_bytes();
       if (!space.admits(size))
         break;
       space.add(size);
@@ -73,8 +89,7 @@ private:
   }
 
   void add(name_place one, batch& to, instant now) {
-    const auto& what = one->attempt.result;
-    to.submits = to.submits || !what.command.empty();
+    to.submits = to.submits || submits(*one);
     to.names.push_back(one);
     names_.move(one, finishing, now);
   }
@@ -82,8 +97,12 @@ private:
   void send(batch sent) {
     host_protocol::finish all;
     all.results.reserve(sent.names.size());
-    for (const auto one : sent.names)
-      all.results.push_back({one->attempt.result});
+    for (const auto one : sent.names) {
+      for (const auto& own : one->attempt.ended)
+        all.results.push_back({own.result});
+      if (one->actor && one->current->lane->policy->runs_ahead)
+        all.results.back().again.claim_followers(followers_for(*one));
+    }
     auto& calls = sent.is_lone ? singles_ : batches_;
     calls.submit(all, in_.terms.lease,
                  [this, sent = std::move(sent)](const auto& got, instant now) {
@@ -91,58 +110,89 @@ private:
                  });
   }
 
+  [[nodiscard]] std::uint32_t followers_for(const active_name& one) const {
+    const auto wanted = std::clamp(2 * one.attempt.ended.size(), followers_min, followers_max);
+    return static_cast<std::uint32_t>(
+        std::min(wanted, host_followers_max / names_.count_except(at_rest)));
+  }
+
+  /// A follower whose command is refused runs again, as the first message of its mailbox.
   void on_reply(const batch& sent, const host_protocol::finish::reply& got, instant now) {
     in_.known = std::max({in_.known, batches_.index(), singles_.index()});
-    for (std::size_t i = 0; i < sent.names.size(); ++i) {
-      UNDERSTUDY_ASSERT(sent.names[i]->in == finishing, "only its reply moves a name of a batch");
-      if (const auto& reason = got.refusals.at(i))
-        fail_command(sent.names[i], {errc::rejected, *reason}, now);
-      else
-        on_verdict(sent.names[i], got.verdicts.at(i), now);
+    std::size_t next = 0;
+    for (const auto one : sent.names) {
+      UNDERSTUDY_ASSERT(one->in == finishing, "only its reply moves a name of a batch");
+      const auto count = one->attempt.ended.size();
+      const auto first = std::exchange(next, next + count);
+      if (const auto& reason = got.refusals.at(first)) {
+        fail_command(one, {errc::rejected, *reason}, now);
+        continue;
+      }
+      for (std::size_t i = 0; i < count; ++i)
+        on_verdict(*one, i, got.verdicts.at(first + i), now);
+      life_.proceed(one, now);
     }
   }
 
-  /// A gate refuses or delays a whole batch for one command. So each command is then sent alone.
+  /// A gate refuses or delays a whole batch for one command. So each command is then sent alone,
+  /// and without the results of its followers.
   void on_failure(const batch& sent, const failure& why, instant now) {
-    const bool is_refused = why.code != errc::too_large && contender::is_final(why.code);
+    const bool is_too_large = why.code == errc::too_large;
+    const bool is_refused = !is_too_large && contender::is_final(why.code);
+    const bool is_single = sent.names.size() == 1 && sent.names[0]->attempt.ended.size() == 1;
     if (is_refused && !sent.submits)
       return in_.calls.lose(); // a restore has returned to an older version
-    if (is_refused && sent.names.size() == 1)
+    if (is_refused && is_single)
       return fail_command(sent.names[0], why, now);
     const bool splits = is_refused || why.code == errc::overloaded;
     for (const auto one : sent.names) {
       auto& own = one->attempt;
-      if (why.code == errc::too_large && sent.names.size() == 1)
-        own.result = {{own.result.of, mail::ending::too_large, bytes{why.detail}}};
-      own.goes_alone = (splits || sent.is_lone) && !own.result.command.empty();
+      if (own.ended.size() > 1 && (is_too_large || (splits && submits(*one))))
+        life_.drop_results(*one, 1, now);
+      if (auto& result = own.ended[0].result; is_too_large && is_single)
+        result = {{result.of, mail::ending::too_large, bytes{why.detail}}};
+      own.goes_alone = (splits || sent.is_lone) && submits(*one);
       lone_ += own.goes_alone ? 1 : 0;
       names_.move(one, concluded, now);
     }
   }
 
+  /// Replaces the results of an attempt whose first command is refused.
   void fail_command(name_place one, const failure& why, instant now) {
-    if (const auto& own = one->attempt.result; cause_of(why.detail) == cause::unmet_condition) {
-      one->actor = nullptr; // it has the changes of the attempt in its memory
-      return life_.conclude(
-          one, {{own.of, mail::ending::refused, bytes{why.detail}}, {}, own.again}, now);
-    }
+    life_.drop_results(*one, 1, now);
+    const auto [own, began, ended] = std::exchange(one->attempt.ended, {}).at(0);
     const auto first = in_.terms.has_one_version ? std::max(in_.terms.common_from, 1U) : 0;
     const auto reason = command_refusal(understudy::detail::in_service_terms(why.detail, first));
-    if (lacks_version(why, one->attempt.result.command, in_.terms))
-      return life_.defer(one, reason, now);
-    life_.conclude(one, {{one->attempt.result.of, mail::ending::crashed, bytes{reason}}}, now);
+    if (cause_of(why.detail) == cause::unmet_condition)
+      life_.conclude(one, {{own.of, mail::ending::refused, bytes{why.detail}}, {}, own.again}, now);
+    else if (lacks_version(why, own.command, in_.terms))
+      life_.defer(one, reason, now);
+    else
+      life_.conclude(one, {{own.of, mail::ending::crashed, bytes{reason}}}, now);
+    one->attempt.ended[0].began = began; // the handler has not run again
+    one->attempt.ended[0].ended = ended;
   }
 
-  void on_verdict(name_place one, mail::verdict got, instant now) {
-    const auto& result = one->attempt.result;
-    life_.record(*one, outcome_of(result, got), now);
+  void on_verdict(active_name& one, std::size_t position, mail::verdict got, instant now) {
+    const auto& result = one.attempt.ended[position].result;
+    look_at_backlog(one, life_.record(one, position, outcome_of(result, got), now), now);
     if (got == mail::verdict::set_aside)
-      aside_.add(one->current->work.id, one->name);
+      aside_.add(one.work_at(position).id, one.name);
     if (got == mail::verdict::done)
-      one->has_state = !result.erases && (one->has_state || result.state);
+      one.has_state = !result.erases && (one.has_state || result.state);
     else if (got != mail::verdict::repeated || !result.again.is_deferral)
-      one->actor = nullptr;
-    life_.proceed(one, now);
+      one.actor = nullptr;
+  }
+
+  void look_at_backlog(active_name& one, const attempt_record& of, instant now) {
+    const bool is_delayed = of.waited >= long_wait && of.handled < of.committed
+                            && !one.attempt.has_waited && !one.current->lane->policy->runs_ahead;
+    one.delayed = is_delayed ? one.delayed + 1 : 0;
+    if (one.delayed >= delayed_max)
+      in_.remarks.add("a name of the kind " + std::string{mail::kind_in(one.name)}
+                          + " has a backlog, because each message waits for a commit: set "
+                            "runs_ahead if its handlers have no effect outside the cluster",
+                      now + 10 * long_wait);
   }
 
   host_context& in_;

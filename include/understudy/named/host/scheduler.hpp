@@ -121,7 +121,10 @@ private:
       life_.start_actor(*one);
     names_.move(one, running, now);
     names_.charge(*one, cost);
-    message.work.age += now - std::exchange(message.aged, now);
+    const auto passed = now - std::exchange(message.aged, now);
+    message.work.age += passed;
+    for (auto& follower : message.work.followers)
+      follower.age += passed;
     one->actor->handle(message.work, in_.version);
     return true;
   }

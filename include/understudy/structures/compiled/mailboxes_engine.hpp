@@ -18,6 +18,7 @@
 #include <understudy/structures/mailboxes/name_rules.hpp>
 #include <understudy/structures/mailboxes/repair_rules.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
+#include <understudy/structures/mailboxes/run_rules.hpp>
 #include <understudy/structures/mailboxes/send_rules.hpp>
 #include <understudy/structures/mailboxes/work_finder.hpp>
 
@@ -288,13 +289,15 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
       reply.refusals.back() = all_.cut_reason(done.error().detail);
     return done.has_value();
   };
+  const detail::result_submitter without_command;
+  detail::run_applier results{all_, at};
   for (const auto& one : c.results) {
     reply.refusals.emplace_back();
     try {
-      reply.verdicts.push_back(
-          detail::apply_result(all_, one, at, one.command.empty() ? nullptr : submit));
+      reply.verdicts.push_back(results.apply(one, one.command.empty() ? without_command : submit));
     } catch (understudy::detail::carried_failure& failed) {
       failed.submitter = one.of.name;
+      failed.attempt = one.of.turn.value;
       throw;
     }
     all_.messages.offer_space(all_.free_bytes(), at);
@@ -304,8 +307,11 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
 
 UNDERSTUDY_SEAM void mailboxes::set_aside_submitter(const understudy::detail::carried_failure& of,
                                                     const applied_at& at) {
-  all_.set_aside(all_.messages.mailbox_of(of.submitter).turn,
-                 "it has stopped the cluster: " + all_.cut_reason(of.text()), at);
+  const auto why = "it has stopped the cluster: " + all_.cut_reason(of.text());
+  if (auto follower = all_.messages.take_unfinished({of.attempt}, at))
+    all_.set_aside(std::move(*follower), why, at);
+  else
+    all_.set_aside(all_.messages.mailbox_of(of.submitter).turn, why, at);
 }
 
 UNDERSTUDY_SEAM void mailboxes::forget_lost_history(const applied_at& at) {
@@ -343,8 +349,8 @@ UNDERSTUDY_SEAM mail::take_guarded::reply mailboxes::query(const mail::take_guar
                                                            const read_at& at) const {
   auto found = detail::work_finder::find(all_, q, 5, at.stamp);
   found.replaced_through = all_.replaced.read(q.replaced_through, found.replaced);
-  if (!found.callers.empty())
-    found.replaced_through |= found.callers_follow;
+  if (!found.callers.empty() || !found.followers.empty())
+    found.replaced_through |= found.more_follows;
   return found;
 }
 

@@ -49,6 +49,8 @@ struct timed_work : work {
   bool is_replaced = false;   ///< an operator has set the state, which its actor may lack
   bool is_lone_trial = false; ///< its name is on trial, so it runs beside no other trial
   std::string caller = {};    ///< see `named::caller`
+  /// The next messages of its mailbox that may run ahead: see run_rules.hpp.
+  std::vector<timed_work> followers = {};
   // The host adds the next fields.
   std::uint32_t format = 0; ///< the version of `mailboxes`
   log_index read_at = {};   ///< no earlier attempt has made a request after this entry
@@ -122,16 +124,19 @@ struct take_guarded : take_full {
     std::vector<address> replaced = {};        ///< names whose states an operator has set
     std::uint64_t replaced_through = 0;        ///< for the next query
     std::uint64_t state_bytes_max = 0;
-    bool has_ended = false;                          ///< the lease of the host has ended
-    std::map<turn_number, std::string> callers = {}; ///< from version 6 on
+    bool has_ended = false; ///< the lease of the host has ended
 
-    /// Marks `replaced_through` if `callers` follow.
-    static constexpr std::uint64_t callers_follow = std::uint64_t{1} << 63;
+    // Version 6 has added the next fields.
+    std::map<turn_number, std::string> callers = {};
+    std::map<turn_number, std::vector<full_work>> followers = {}; ///< only of `first`
+
+    /// Marks `replaced_through` if the fields of version 6 follow.
+    static constexpr std::uint64_t more_follows = std::uint64_t{1} << 63;
     template <class Archive> void serialize(Archive& archive) {
       archive(static_cast<take_full::reply&>(*this), doubted, pauses, reloads, lone_trials,
               replaced, replaced_through, state_bytes_max, has_ended);
-      if (replaced_through & callers_follow)
-        archive(callers);
+      if (replaced_through & more_follows)
+        archive(callers, followers);
     }
   };
   std::uint64_t replaced_through = UINT64_MAX; ///< a new host skips all earlier replacements
@@ -177,6 +182,7 @@ struct retry_terms {
 
   static constexpr std::uint32_t run_mark = std::uint32_t{1} << 31;
   static constexpr std::uint32_t outside_mark = std::uint32_t{1} << 30;
+  static constexpr std::uint32_t follower_unit = std::uint32_t{1} << 21;
 
   /// Returns a deferral for which the host has kept the handler from its end. It has no `attempts`.
   [[nodiscard]] static retry_terms cut_short(interval pause = {}) { return {pause, 0, true}; }
@@ -184,10 +190,19 @@ struct retry_terms {
 
   /// A host can run one attempt again. `number` then rises.
   [[nodiscard]] static retry_terms of_run(std::uint64_t number) {
-    return {.attempts = run_mark | static_cast<std::uint32_t>(number % outside_mark)};
+    return {.attempts = run_mark | static_cast<std::uint32_t>(number % follower_unit)};
   }
   [[nodiscard]] std::uint32_t run() const {
-    return attempts & run_mark ? attempts % outside_mark : 0;
+    return attempts & run_mark ? attempts % follower_unit : 0;
+  }
+
+  /// Claims up to 511 messages behind the first one, which may run ahead until the next result.
+  void claim_followers(std::uint32_t count) {
+    if (attempts & run_mark)
+      attempts = attempts - followers() * follower_unit + count * follower_unit;
+  }
+  [[nodiscard]] std::uint32_t followers() const {
+    return attempts & run_mark ? attempts % outside_mark / follower_unit : 0;
   }
 
   /// Records that the handler may have had an effect in another service.
@@ -213,6 +228,9 @@ struct timed_result : result {
     for (const auto& one : timers)
       sum += one.body ? item_bytes + of.name.size() + one.key.size() + one.body->data.size() : 0;
     return sum;
+  }
+  [[nodiscard]] std::uint64_t total_bytes() const {
+    return size() + timer_bytes() + command.size();
   }
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<result&>(*this), timers, again);

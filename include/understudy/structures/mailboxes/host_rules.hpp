@@ -106,6 +106,13 @@ inline void suspect_claims_of(mail_store& in, holder_id host, const newest_claim
       in.messages.mark_suspect(turn);
 }
 
+/// Marks the messages that a host may have run ahead.
+inline void suspect_followers_of(mail_store& in, holder_id host, const host_end& end) {
+  for (const auto& [name, claim] : in.messages.followers())
+    if (const auto& slot = in.slots.of(name); slot.owner == host && slot.token == claim.token)
+      in.messages.suspect_run(name, [&](const auto& one) { return end.may_have_seen(one); });
+}
+
 /// The turns up to `suspect_through` may have ended the host, in the slots that it has got after
 /// `spared_placement`.
 inline void remove_host(mail_store& in, holder_id host, mail::turn_number suspect_through,
@@ -176,6 +183,7 @@ inline void remove_dead_host(mail_store& in, holder_id host, const applied_at& a
   const auto claim = stored && stored->is_complete && saw_all ? *stored : newest_claim{};
   if (claim.is_complete)
     suspect_claims_of(in, host, claim, end);
+  suspect_followers_of(in, host, end);
   const auto trials = judge_trials(in, host, at);
   for (const auto& one : trials)
     if (const auto box = in.messages.mailbox_of(one.name);

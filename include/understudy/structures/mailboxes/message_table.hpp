@@ -41,6 +41,13 @@ public:
     template <class Archive> void serialize(Archive& archive) { archive(message, reason, space); }
   };
 
+  /// Lets the host with this token for the slot run so many messages behind the first one.
+  struct follower_claim {
+    fencing_token token = {};
+    std::uint32_t count = 0;
+    template <class Archive> void serialize(Archive& archive) { archive(token, count); }
+  };
+
   using timer_name = std::pair<address, std::string>; ///< the actor and the key
 
   /// Takes the version of `mailboxes`.
@@ -178,6 +185,26 @@ public:
 
   [[nodiscard]] const cow_set<turn_number>& claimed() const { return claimed_; }
 
+  /// Replaces the claim of a name. It ends when the mailbox is empty.
+  void claim_followers(const address& name, const follower_claim& what) {
+    if (what.count > 0 && boxes_.contains(name))
+      followers_.insert_or_assign(name, what);
+    else if (!followers_.empty())
+      followers_.erase(name);
+  }
+
+  [[nodiscard]] const cow_map<address, follower_claim>& followers() const { return followers_; }
+
+  /// Marks those of the first message and its claimed followers for which `may_have_run` holds.
+  template <class Condition> void suspect_run(const address& name, Condition may_have_run) {
+    const auto mark = [&](stored_message& one) { one.is_suspect |= may_have_run(one); };
+    mark(first_.at(mailbox_of(name).turn));
+    auto next = later_.lower_bound({name, 0});
+    for (auto left = followers().at(name).count;
+         left > 0 && next != later_.end() && next->first.first == name; --left, ++next)
+      mark(next->second);
+  }
+
   /// Counts a failed attempt or a deferral of a first message, and gives it a new turn.
   void repeat(turn_number turn, bool is_deferral, interval pause, const applied_at& at) {
     auto message = take_first(turn);
@@ -210,11 +237,13 @@ public:
       later_.erase(next);
     } else {
       boxes_.erase(name);
+      claim_followers(name, {});
     }
     return message;
   }
 
-  /// Returns true if a message is in its mailbox, and no host can ever have read it.
+  /// Returns true if a message is in its mailbox, and can have run only as a follower, whose result
+  /// needs the message.
   [[nodiscard]] bool is_unread(const address& name, message_number id) const {
     const auto* later = later_.find_value({name, id.value + 1});
     const auto turn = mailbox_of(name).turn;
@@ -465,9 +494,12 @@ public:
         index_arrivals(one.first);
   }
 
-  /// Version 6 has added the marks of messages that are set aside or hidden.
+  /// Version 6 has added the marks of messages that are set aside, hidden or followed.
   template <class Archive> void serialize_marks(Archive& archive) {
-    archive(deaths_, canceled_, hidden_);
+    archive(deaths_, canceled_, hidden_, followers_);
+    if constexpr (Archive::is_loading::value)
+      for (const auto& one : followers())
+        require(boxes_.contains(one.first));
     if constexpr (Archive::is_loading::value)
       for (const auto turn : std::as_const(hidden_))
         require(first_.contains(turn));
@@ -672,6 +704,7 @@ private:
   cow_map<std::pair<address, message_number>, bool> deaths_;
   cow_set<message_number> canceled_; ///< see `mark_canceled`
   cow_set<turn_number> hidden_;      ///< first messages whose names were paused for all their turn
+  cow_map<address, follower_claim> followers_;
 
   // Derived from the messages.
   cow_map<address, mailbox> boxes_; ///< only those with a message

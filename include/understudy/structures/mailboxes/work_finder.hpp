@@ -101,14 +101,41 @@ private:
       found_.lone_trials.push_back(turn);
     if (in_.replaced.contains(name))
       found_.reloads.push_back(turn);
+    to.push_back(work_of(one, {name, slot.token, turn}, is_suspect));
+    to.back().is_stateless = !in_.states.contains(name);
+    to.back().is_pressed = !one.caller && in_.messages.mailbox_of(name).later_callers > 0;
+    if (&to == &found_.first && !is_suspect)
+      add_followers(to.back().of);
+  }
+
+  /// Only the host that has claimed them gets them, and only up to the first suspect message.
+  void add_followers(const mail::attempt& first) {
+    const auto* claim = in_.messages.followers().find_value(first.name);
+    if (!claim || claim->token != first.token)
+      return;
+    std::vector<mail::full_work> all;
+    bool is_first = true;
+    in_.messages.visit_mailbox(first.name, [&](const mail::stored_message& one) {
+      if (std::exchange(is_first, false))
+        return true;
+      if (one.is_suspect || !in_.messages.salt_of(one.id) || size_ > mail::batch_bytes_max)
+        return false;
+      all.push_back(work_of(one, {first.name, first.token, {one.id.value}}, false));
+      return all.size() < claim->count;
+    });
+    if (!all.empty())
+      found_.followers.emplace(first.turn, std::move(all));
+  }
+
+  [[nodiscard]] mail::full_work work_of(const mail::stored_message& one, mail::attempt of,
+                                        bool is_suspect) {
     if (!one.caller_name.empty())
-      found_.callers.emplace(turn, one.caller_name);
+      found_.callers.emplace(of.turn, one.caller_name);
     size_ += one.what.size() + one.caller_name.size();
     const bool has_caller = static_cast<bool>(one.caller);
-    mail::work what{{name, slot.token, turn}, one.id, one.what.body.data, has_caller, is_suspect};
-    to.push_back({{std::move(what), in_.age_of(one.arrived, now_), one.attempts, one.deferrals,
-                   !in_.states.contains(name), in_.messages.salt_of(one.id).value_or(0),
-                   !has_caller && in_.messages.mailbox_of(name).later_callers > 0}});
+    mail::work what{std::move(of), one.id, one.what.body.data, has_caller, is_suspect};
+    return {{std::move(what), in_.age_of(one.arrived, now_), one.attempts, one.deferrals, false,
+             in_.messages.salt_of(one.id).value_or(0)}};
   }
 
   const mail_store& in_;
