@@ -1,11 +1,12 @@
 # The image with understudy-node and nodectl. Build it in the project's root:
 #   docker build --file examples/deploy/Dockerfile --tag understudy-node --tag understudy-node:0.11.0 .
-ARG RELEASE=trixie
+# forky is the first release of Debian with g++ 16.
+ARG RELEASE=forky
 
 FROM debian:${RELEASE} AS build
 WORKDIR /understudy
 COPY tools/setup tools/setup
-RUN tools/setup --programs
+RUN tools/setup --cmake && tools/setup --programs
 COPY . .
 ARG JOBS=2
 RUN cmake --preset release -DUNDERSTUDY_TESTS=OFF -DUNDERSTUDY_BENCHMARKS=OFF -DUNDERSTUDY_INSTALL=OFF \
