@@ -9,9 +9,8 @@ target_link_libraries(understudy_test_support INTERFACE
   understudy_dev doctest::doctest rapidcheck nlohmann_json::nlohmann_json)
 target_compile_definitions(understudy_test_support INTERFACE
   DOCTEST_CONFIG_SUPER_FAST_ASSERTS) # compiles faster; an exception in a CHECK ends its test case
-# Debian's doctest includes <ciso646>, and its macros use __COUNTER__.
-target_compile_options(understudy_test_support INTERFACE
-  "$<$<CXX_COMPILER_ID:Clang>:-Wno-cpp;-Wno-c2y-extensions>")
+# Debian's doctest includes <ciso646> for clang, and libstdc++ warns of that.
+target_compile_options(understudy_test_support INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-cpp>)
 
 # An optimizing g++ gives these warnings for optionals, strings and temporaries in correct tests.
 set(understudy_false_warnings -Wno-maybe-uninitialized -Wno-stringop-overflow)

@@ -248,7 +248,7 @@ TEST_CASE("decoding sorts the keys, and refuses duplicates, wrong sizes and trun
 }
 
 TEST_CASE("erasing the oldest elements of each owner agrees with std::map") {
-  struct key { // with such a key, g++ 12.2 has miscompiled `erase` at -O1
+  struct key { // an optimizer has once miscompiled `erase` with such a key
     std::uint64_t owner = 0;
     std::uint64_t number = 0;
     auto operator<=>(const key&) const = default;

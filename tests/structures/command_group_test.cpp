@@ -127,4 +127,28 @@ TEST_CASE_FIXTURE(two_results, "a rescue sets aside the whole group of a command
   CHECK(sum() == 6);
 }
 
+TEST_CASE("a rescue sets aside the follower whose command throws, and not its predecessor") {
+  structures::mailboxes all;
+  all.use_version(6);
+  applied_at at;
+  const auto apply = [&](const auto& what) { return ++at.index, all.apply(what, at); };
+  apply(mail::join{{1}, 1h});
+  const auto first = apply(mail::letter{"k/a"});
+  const auto follower = apply(mail::letter{"k/a"});
+  auto of = all.query(mail::take{apply(mail::join{{1}, 1h})}).first.at(0).of;
+  mail::finish_submitting run{{{{{of}}}}};
+  of.turn = {follower.value};
+  run.results.push_back({{{of}, {}, {}, add(13)}});
+  const auto throws = [](auto) -> expected<void> { throw detail::carried_failure{"add", "bad"}; };
+  try {
+    structures::mailboxes{all}.apply_carrier(run, at, throws);
+  } catch (const detail::carried_failure& failed) {
+    all.set_aside_submitter(failed, at);
+  }
+  CHECK(all.query(mail::list_aside{}).items.at(0).id == follower);
+  CHECK(all.query(mail::describe_name{.name = "k/a"}, {}).messages.at(0).id == first);
+  CHECK(all.apply_carrier(run, at, throws).verdicts
+        == std::vector{mail::verdict::done, mail::verdict::outdated});
+}
+
 } // namespace command_group_test

@@ -198,11 +198,47 @@ TEST_CASE_FIXTURE(asking, "an erasure withdraws what it can, and names the other
     give_up("a");
     abandoned = apply_and_reload(mail::erase_aside{asker}).abandoned;
   }
+  SUBCASE("of many such messages") {
+    give_up("a");
+    const auto done = apply_and_reload(mail::erase_many{{{1}, asker}});
+    CHECK(done.skipped == std::vector<mail::message_number>{{1}});
+    CHECK(done.rest == 0);
+    abandoned = done.abandoned;
+  }
   REQUIRE(abandoned.size() == 1);
   CHECK(abandoned[0].to == "b");
   CHECK(abandoned[0].body.data.text() == "pay");
   CHECK(usage().waiting == 1);
   CHECK(requests().empty());
+}
+
+TEST_CASE_FIXTURE(asking, "revive_many keeps the order of its ids, and names those that it skips") {
+  const auto early = apply(mail::letter{"c"});
+  const auto late = apply(mail::letter{"c"});
+  apply(mail::set_aside{early});
+  apply(mail::set_aside{late});
+  CHECK(is_refused_for("the number of ids",
+                       mail::revive_many{std::vector(mail::batch_max + 1, early)}));
+  CHECK(apply_and_reload(mail::revive_many{{late, asker, early}}).skipped == std::vector{asker});
+  const auto waiting = ask(mail::describe_name{.name = "c"}).messages;
+  REQUIRE(waiting.size() == 2);
+  CHECK(waiting[0].id == late);
+}
+
+TEST_CASE_FIXTURE(asking, "erase_many stops once the abandoned requests fill a page") {
+  std::vector<mail::message_number> ids;
+  for (int i = 0; i < 8; ++i) {
+    const auto name = "many/" + std::to_string(i);
+    ids.push_back(apply(mail::letter{name}));
+    const mail::letter large{"b/" + name, text(std::string(60'000, 'x'))};
+    const mail::send batch{{7}, 0, 1h, {{large, {ids.back().value}, true}}};
+    apply(mail::send_journaled{{{batch}, {{attempt_of(name)}}}, {{}}});
+    apply(mail::set_aside{ids.back()});
+  }
+  const auto done = apply(mail::erase_many{ids});
+  CHECK(done.abandoned.size() == 5);
+  CHECK(done.rest == 3);
+  CHECK(usage().set_aside == 3);
 }
 
 TEST_CASE_FIXTURE(asking, "only a wait in a circle sets a message aside") {

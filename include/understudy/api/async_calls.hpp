@@ -29,9 +29,6 @@ namespace understudy {
 /// const auto left = co_await calls.submit(pears);
 /// \endcode
 ///
-/// Create the command before the `co_await` expression. g++ 12 miscompiles a temporary aggregate
-/// with a string in that expression, and the program crashes.
-///
 /// No thread waits for a reply. Every call gets one result, at the latest at its deadline or when
 /// the node or client stops. A call may outlive this object.
 template <state_machine M> class async_calls {

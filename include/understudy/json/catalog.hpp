@@ -49,13 +49,16 @@ struct catalog_entry {
                                                             : name;
   }
 
-  /// Takes a name of this request. In the history and in logs, an erasure has the same name in each
-  /// version of `mailboxes`, so that a search finds it.
+  /// Takes a name of this request. In the history and in logs, an erasure or a revival has the same
+  /// name in each version of `mailboxes`, so that a search finds it.
   [[nodiscard]] std::string logged_as(const std::string& called) const {
     const auto start = called.substr(0, called.find('.') + 1);
-    if (structure == "mailboxes" && called == start + "erase_actors")
+    const auto own = structure == "mailboxes" ? called.substr(start.size()) : "";
+    if (own == "erase_actors")
       return start + "erase_names";
-    return structure == "mailboxes" && called == start + "erase_aside" ? start + "erase" : called;
+    if (own == "erase_aside" || own == "erase_many")
+      return start + "erase";
+    return own == "revive_many" ? start + "revive" : called;
   }
 
   /// Returns the bytes of the request, without the address of its member. No text stands for `{}`.

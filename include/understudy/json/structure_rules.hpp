@@ -53,7 +53,8 @@ namespace understudy::web::detail {
                               "get_key_usage", "pause_names",  "resume_names",  "list_pauses",
                               "set_aside",     "inspect_name", "list_states",   "list_largest",
                               "set_state",     "erase_aside",  "erase_actors",  "cancel_timers",
-                              "list_requests", "list_delayed", "drop_replies"});
+                              "list_requests", "list_delayed", "drop_replies",  "revive_many",
+                              "erase_many"});
   if (structure == "topics")
     return request != "fetch_events";
   if (structure == "queue")

@@ -7,7 +7,6 @@
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/tools/handler_trace.hpp>
 #include <understudy/named/host/host_driver.hpp>
-#include <understudy/wire/request.hpp>
 
 #include <algorithm>
 #include <atomic>

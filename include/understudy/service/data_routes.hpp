@@ -114,7 +114,8 @@ private:
       return;
     const auto own_name = std::string_view{entry->name}.substr(entry->name.find('.') + 1);
     if (entry->structure != "mailboxes"
-        || !is_among(own_name, {"erase_aside", "erase_actors", "list_requests", "list_delayed"}))
+        || !is_among(own_name, {"erase_aside", "erase_many", "erase_actors", "list_requests",
+                                "list_delayed"}))
       return node_.call(*entry, asked, reply);
     node_.call(*entry, asked, [this, reply](http_answer got) {
       reply(got.status != 200 ? got : or_internal_error([&] {

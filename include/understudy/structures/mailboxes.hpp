@@ -49,6 +49,8 @@ public:
   using list_states = mail::list_states;
   using list_largest = mail::list_largest;
   using erase_aside = mail::erase_aside;
+  using revive_many = mail::revive_many;
+  using erase_many = mail::erase_many;
   using erase_actors = mail::erase_actors;
   using cancel_timers = mail::cancel_timers;
   using list_requests = mail::list_requests;
@@ -60,7 +62,8 @@ public:
       mail::report_end, erase_names, mail::send_keyed, mail::finish_submitting, set_key_limits,
       mail::claim, mail::declare_layouts, mail::enlist, mail::report_silence, mail::send_inner,
       pause_names, resume_names, set_aside, set_state, mail::send_journaled, erase_aside,
-      erase_actors, cancel_timers, mail::drop_replies, mail::report_end_timed>;
+      erase_actors, cancel_timers, mail::drop_replies, mail::report_end_timed, revive_many,
+      erase_many>;
   using queries = understudy::queries<
       mail::take, mail::read_answers, mail::read_states, list_aside, get_usage, mail::take_timed,
       list_names, list_oldest, describe_name, get_key_usage, mail::read_changes, mail::take_full,
@@ -140,6 +143,8 @@ public:
   bool apply(const set_aside& c, const applied_at& at);
   set_state::reply apply(const set_state& c, const applied_at& at);
   erase_aside::reply apply(const erase_aside& c, const applied_at& at);
+  revive_many::reply apply(const revive_many& c, const applied_at& at);
+  erase_many::reply apply(const erase_many& c, const applied_at& at);
   erase_actors::reply apply(const erase_actors& c, const applied_at& at);
   cancel_timers::reply apply(const cancel_timers& c, const applied_at& at);
   [[nodiscard]] list_requests::reply query(const list_requests& q) const;

@@ -71,14 +71,19 @@ public:
     return *lists_journals_;
   }
 
-  /// Returns `newer` if the cluster can apply it, and `older` before `finish-update`.
-  [[nodiscard]] std::string mail_command(const std::string& newer, const std::string& older) {
+  /// Returns true if the cluster can apply the newest commands of `mailboxes`.
+  [[nodiscard]] bool has_switched() {
     if (!has_switched_)
       has_switched_
           = lists_journals()
             && reply_to(mailboxes() + "list_requests", R"("from":"~")")["is_recorded"].text
                    == "true";
-    return mailboxes() + (*has_switched_ ? newer : older);
+    return *has_switched_;
+  }
+
+  /// Returns `newer` if the cluster can apply it, and `older` before `finish-update`.
+  [[nodiscard]] std::string mail_command(const std::string& newer, const std::string& older) {
+    return mailboxes() + (has_switched() ? newer : older);
   }
 
   /// Returns the beginning of the requests of each member with this structure, such as `mails.`.

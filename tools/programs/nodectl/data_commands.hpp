@@ -9,6 +9,7 @@
 
 #include "actor_eraser.hpp"
 #include "actor_requests.hpp"
+#include "aside_settler.hpp"
 #include "data_client.hpp"
 #include "data_text.hpp"
 #include "finish_update.hpp"
@@ -458,18 +459,10 @@ private:
       each_aside([&](const json_tree& one) { ids.push_back(one["id"].text); });
     if (data_.all && verb == "erase" && !ids.empty())
       confirm(std::to_string(ids.size()) + " messages");
-    std::string missing;
-    const auto command = verb == "erase" ? service_.mail_command("erase_aside", verb)
-                                         : service_.mailboxes() + verb;
-    for (const auto& id : ids) {
-      const auto done = service_.reply_to(command, bytes_field("id", id));
-      if (done.text == "true" || done["is_erased"].text == "true")
-        out_ << verb << "d " << printable(id) << std::endl;
-      else
-        missing += ' ' + id;
-      print_abandoned(done, out_);
-    }
-    if (!missing.empty() && !data_.all)
+    const aside_settler settler{service_, verb, out_};
+    if (data_.all)
+      return settler.settle_all(ids);
+    if (const auto missing = settler.settle_each(ids); !missing.empty())
       service_.refuse(std::string{"these messages are not set aside"}
                           + (verb == "erase" ? ":" : ", or their timers were canceled:") + missing,
                       exit_code::unmet);

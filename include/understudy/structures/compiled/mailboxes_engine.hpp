@@ -371,6 +371,24 @@ UNDERSTUDY_SEAM mail::erase_aside::reply mailboxes::apply(const erase_aside& c,
   return detail::apply_erase(all_, c.id, at);
 }
 
+UNDERSTUDY_SEAM mail::revive_many::reply mailboxes::apply(const revive_many& c,
+                                                          const applied_at& at) {
+  require_version(6);
+  detail::refuse_if(detail::check_range("the number of ids", c.ids.size(), 0, mail::batch_max));
+  mail::revive_many::reply done;
+  for (const auto id : c.ids)
+    if (!apply(revive{id}, at))
+      done.skipped.push_back(id);
+  return done;
+}
+
+UNDERSTUDY_SEAM mail::erase_many::reply mailboxes::apply(const erase_many& c,
+                                                         const applied_at& at) {
+  require_version(6);
+  detail::refuse_if(detail::check_range("the number of ids", c.ids.size(), 0, mail::batch_max));
+  return detail::apply_erase(all_, c, at);
+}
+
 UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at&) {
   if (all_.slots.hosts().empty())
     refuse(understudy::detail::cause_text::no_host_knows + std::to_string(c.version)

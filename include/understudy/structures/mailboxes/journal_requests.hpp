@@ -116,6 +116,32 @@ struct erase_aside {
   template <class Archive> void serialize(Archive& archive) { archive(id); }
 };
 
+/// Works like one `revive` for each id, up to `batch_max`.
+struct revive_many {
+  static constexpr structure_version since{6};
+  struct reply {
+    std::vector<message_number> skipped = {}; ///< for which `revive` returns false
+    template <class Archive> void serialize(Archive& archive) { archive(skipped); }
+  };
+  std::vector<message_number> ids = {};
+  template <class Archive> void serialize(Archive& archive) { archive(ids); }
+};
+
+/// Works like one `erase_aside` for each id, up to `batch_max`.
+struct erase_many {
+  static constexpr structure_version since{6};
+  struct reply {
+    std::vector<message_number> skipped = {}; ///< that are not set aside
+    std::vector<counted_request> abandoned = {};
+    /// The command stops once `abandoned` fills a page. It has not looked at so many of the last
+    /// ids.
+    std::uint64_t rest = 0;
+    template <class Archive> void serialize(Archive& archive) { archive(skipped, abandoned, rest); }
+  };
+  std::vector<message_number> ids = {};
+  template <class Archive> void serialize(Archive& archive) { archive(ids); }
+};
+
 /// An `erase_names` that also returns such requests.
 struct erase_actors : erase_names {
   static constexpr structure_version since{6};

@@ -124,6 +124,22 @@ inline mail::erase_aside::reply apply_erase(mail_store& in, mail::message_number
   return {true, std::move(told.items)};
 }
 
+inline mail::erase_many::reply apply_erase(mail_store& in, const mail::erase_many& c,
+                                           const applied_at& at) {
+  mail::erase_many::reply done{.rest = c.ids.size()};
+  mail::batch_space space;
+  for (auto id = c.ids.begin(); id != c.ids.end() && !space.is_full(); ++id, --done.rest) {
+    auto one = apply_erase(in, *id, at);
+    if (!one.is_erased)
+      done.skipped.push_back(*id);
+    for (auto& request : one.abandoned) {
+      space.add(mail::item_bytes + request.body.data.size());
+      done.abandoned.push_back(std::move(request));
+    }
+  }
+  return done;
+}
+
 inline mail::cancel_timers::reply apply_cancel(mail_store& in, const mail::cancel_timers& c,
                                                const applied_at& at) {
   const auto target = with_kind(c.kind, c.name);
