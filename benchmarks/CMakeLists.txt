@@ -1,5 +1,6 @@
-# Each <name>_bench.cpp is one Google Benchmark program, <name>_bench. Run them from the release
-# preset. In the other builds, the target all_benchmarks only checks that they still compile.
+# Each <name>_bench.cpp is one program, <name>_bench, and all but features_bench use Google
+# Benchmark. Run them from the release preset. In the other builds, the target all_benchmarks only
+# checks that they still compile.
 
 understudy_require(benchmarks benchmark SQLite3 nlohmann_json UnderstudyHttplib)
 add_custom_target(all_benchmarks)
@@ -9,7 +10,7 @@ set(benchmarks_of_processes large_data_bench processes_bench reads_bench step_in
 
 # These benchmarks run whole nodes. The rest need only the modules without CAF.
 set(benchmarks_of_nodes
-  durable_bench embedded_bench in_process_bench named_bench singleton_bench
+  durable_bench embedded_bench features_bench in_process_bench named_bench singleton_bench
   structures_bench topics_bench view_bench ${benchmarks_of_processes})
 
 understudy_glob(benchmarks . *_bench.cpp)
@@ -22,6 +23,9 @@ foreach(benchmark IN LISTS benchmarks)
     continue()
   endif()
   if(name STREQUAL "topics_bench" AND NOT TARGET understudy::compiled_service)
+    continue()
+  endif()
+  if(name STREQUAL "features_bench" AND NOT TARGET nodectl)
     continue()
   endif()
   if(CMAKE_BUILD_TYPE STREQUAL "Release")
@@ -52,6 +56,12 @@ endif()
 if(TARGET topics_bench)
   target_include_directories(topics_bench PRIVATE "${PROJECT_SOURCE_DIR}/tests")
   target_link_libraries(topics_bench PRIVATE understudy::compiled_service)
+endif()
+if(TARGET features_bench)
+  add_dependencies(features_bench nodectl)
+  target_compile_definitions(features_bench PRIVATE
+    "UNDERSTUDY_NODECTL_PROGRAM=\"$<TARGET_FILE:nodectl>\"")
+  target_link_libraries(features_bench PRIVATE understudy::compiled_service understudy::httplib)
 endif()
 
 if(TARGET node)

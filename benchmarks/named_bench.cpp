@@ -17,6 +17,8 @@
 //   beside_pause `of_alone` compares requests beside 100,000 paused names, whose timers are due,
 //                with those of a second cluster. It then resumes them, and counts the elections
 //   large_state  `of_small` compares requests to states of 50 kB with those to states of 8 bytes
+//   backlog      the rate at which 100,000 messages of one name drain, and `of_waiting` compares it
+//                with 2,000 messages of a kind that does not run ahead
 //   idle_names   the memory of a million names beyond their states, and what still runs for them
 
 #include <understudy/named.hpp>
@@ -77,6 +79,13 @@ struct dossier {
   std::string text = std::string(50'000, 'x');
 };
 
+struct wallet {
+  static constexpr std::string_view kind_name = "wallet";
+  using messages = understudy::commands<tally::add>;
+  std::int64_t handle(const tally::add& what) { return sum += what.by; }
+  std::int64_t sum = 0;
+};
+
 struct numbers : understudy::as_member<1, counters<>> {};
 struct entities : understudy::as_member<2, mailboxes> {};
 struct service : understudy::combined<service, numbers, entities> {};
@@ -84,7 +93,7 @@ struct service : understudy::combined<service, numbers, entities> {};
 } // namespace named_bench
 
 UNDERSTUDY_MESSAGES_OF(named_bench_messages, named_bench::service, named_bench::tally,
-                       named_bench::dossier)
+                       named_bench::dossier, named_bench::wallet)
 
 namespace named_bench {
 
@@ -96,8 +105,9 @@ using service_node = understudy::node<service>;
                        blocking([](tally::hang) { std::this_thread::sleep_for(5s); }),
                        [me](tally::ring) { ++me.state().sum; });
   };
-  return checked(spawn_host(node.body().system, node.member<entities>(),
-                            {kind<tally>(serve), kind<dossier>()}, options));
+  return checked(spawn_host(
+      node.body().system, node.member<entities>(),
+      {kind<tally>(serve), kind<dossier>(), kind<wallet>({.runs_ahead = true})}, options));
 }
 
 void host_forever(const service_node& node) {
@@ -327,6 +337,40 @@ void large_state(benchmark::State& state) {
   compare(state, "small", large_round, [&] { return named_round(names, 64); });
 }
 
+/// Returns the messages a second of a name whose mailbox has filled during a pause.
+template <class Kind> [[nodiscard]] double drain_rate(leader& at, int count) {
+  const auto boxes = at.node.member<entities>();
+  const std::string kind{Kind::kind_name};
+  checked(boxes.submit(mailboxes::pause_names{kind, "busy"}).get());
+  for (int i = 0; i < count; i += 1'000)
+    for (auto& one :
+         boxes.submit_all(std::vector(1'000, letter_to<Kind>("busy", tally::add{}))).get())
+      checked(std::move(one));
+  const auto began = clock::now();
+  checked(boxes.submit(mailboxes::resume_names{kind, "busy"}).get());
+  while (checked(boxes.query(mailboxes::get_usage{}).get()).waiting > 0)
+    std::this_thread::sleep_for(10ms);
+  return count / seconds{clock::now() - began}.count();
+}
+
+void backlog(benchmark::State& state) {
+  const scratch_directory disk{disk_to_measure()};
+  followers others{host_forever, {disk.make("first"), disk.make("second"), disk.make("third")}};
+  leader own{others};
+  const auto host = host_on(own.node);
+  checked(
+      own.node.member<entities>().submit(mailboxes::set_limits{{.mailbox_max = 100'000}}).get());
+  std::vector<double> rates;
+  std::vector<double> ratios;
+  for (auto round : state) {
+    rates.push_back(drain_rate<wallet>(own, 100'000));
+    ratios.push_back(rates.back() / drain_rate<tally>(own, 2'000));
+    state.SetIterationTime(1 / rates.back());
+  }
+  state.counters["per_s"] = median(rates);
+  state.counters["of_waiting"] = median(ratios);
+}
+
 /// Sends `Count` other names a `Message` that is due `Lead` seconds later, and calls until all have
 /// ended.
 template <class Message, int Count, int Lead> void bystander(benchmark::State& state) {
@@ -397,6 +441,7 @@ BENCHMARK_CAPTURE(named_actors, beside_timers, bystander<tally::ring, 200'000, 5
     ->Iterations(3);
 BENCHMARK_CAPTURE(named_actors, beside_pause, beside_pause)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, large_state, large_state)->Apply(in_rounds);
+BENCHMARK_CAPTURE(named_actors, backlog, backlog)->Apply(in_rounds);
 BENCHMARK_CAPTURE(named_actors, idle_names, idle_names)->Iterations(1)->Unit(benchmark::kSecond);
 
 } // namespace named_bench
