@@ -2,7 +2,8 @@
 #include <understudy/raft/quorum.hpp>
 
 #include <doctest/doctest.h>
-#include <rapidcheck.h>
+
+#include "support/properties.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -2,7 +2,8 @@
 #include <understudy/roster/seats.hpp>
 
 #include <doctest/doctest.h>
-#include <rapidcheck.h>
+
+#include "support/properties.hpp"
 
 #include <algorithm>
 #include <cstdint>
