@@ -82,11 +82,10 @@ struct match {
 
 namespace tenants {
 
-struct news : understudy::as_member<1, structures::topics<>> {};
-struct site : understudy::combined<site, news> {};
+struct site : understudy::combined<site, reports> {};
 
 void add_route(understudy::service<site>& here) {
-  const auto stream = here.topic_streamer<news>();
+  const auto stream = here.topic_streamer<reports>();
   const auto follow = [stream](const auto& asked, const understudy::web::http_reply& reply) {
     if (asked.parameter("ticket") != "of-acme") // look up a ticket or a cookie here
       return reply({.status = 403, .body = "{}"});

@@ -12,7 +12,6 @@
 #include <ranges>
 #include <stdexcept>
 #include <string_view>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -53,6 +52,13 @@ UNDERSTUDY_MESSAGES_OF(run_ahead_test_messages, understudy::structures::mailboxe
 
 namespace run_ahead_test {
 
+/// Keeps the processor busy, as a slow handler does.
+void compute_for(std::chrono::milliseconds time) {
+  const auto end = std::chrono::steady_clock::now() + time;
+  while (std::chrono::steady_clock::now() < end) {
+  }
+}
+
 caf::behavior serve(caf::event_based_actor*, const named<wallet>& me) {
   const auto on_pay = [me](const wallet::pay& what) {
     ++me.state().balance;
@@ -61,7 +67,7 @@ caf::behavior serve(caf::event_based_actor*, const named<wallet>& me) {
     if (what.throws_once && me.tries() == 1)
       throw std::runtime_error{"once"};
     if (what.is_slow)
-      std::this_thread::sleep_for(20ms);
+      compute_for(20ms);
     if (what.cancels_bonus)
       me.cancel_timer("bonus");
     return me.state().balance;

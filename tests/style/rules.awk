@@ -72,7 +72,8 @@ function check_words() {
     complain(FNR, "never sleep instead of waiting for a condition: use eventually, or move a clock")
   if (FILENAME ~ /^include\// && $0 ~ /[.>]spawn(<caf::[^>]*>)?\((\[|$)/)
     complain(FNR, "the library starts a lambda with spawn_body, which suits a checked libstdc++")
-  if (is_cpp && $0 ~ /pragma.*-Wdeprecated/)
+  # The deprecated type of properties.hpp is in Debian's RapidCheck, which we cannot change.
+  if (is_cpp && $0 ~ /pragma.*-Wdeprecated/ && file != "tests/support/properties.hpp")
     complain(FNR, "replace a deprecated call instead of hiding its warning")
   if (is_public && file !~ /api\/caf_version\.hpp$/ \
       && $0 ~ /set_(default|down|error|exit|node_down)_handler/)
