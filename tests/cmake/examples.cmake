@@ -23,7 +23,7 @@ foreach(form IN ITEMS good.edn good_keys.edn good.log good_worker.log)
   understudy_exit(${form} check_history 0 "${form}: linearizable"
     --model cas-register "${histories}/${form}")
 endforeach()
-foreach(form IN ITEMS bad.edn bad_tuples.edn bad.log bad_utf16.log)
+foreach(form IN ITEMS bad.edn bad_tuples.edn bad.log)
   understudy_exit(${form} check_history 1 "first operation that cannot be placed"
     --model cas-register "${histories}/good.edn" "${histories}/${form}")
 endforeach()
@@ -31,6 +31,8 @@ understudy_exit(good_kv check_history 0 "linearizable" --model kv "${histories}/
 understudy_exit(bad_kv check_history 1 "get of" --model kv "${histories}/bad_kv.edn")
 understudy_exit(limit check_history 3 "good.edn: unknown"
   --model cas-register --configurations 1 "${histories}/good.edn")
+understudy_exit(bad_utf16.log check_history 2 "bad_utf16.log:1: .* as UTF-8"
+  --model cas-register "${histories}/bad_utf16.log")
 understudy_exit(torn check_history 2 "torn.edn:2:27: the text ends"
   --model cas-register "${PROJECT_SOURCE_DIR}/tests/examples/torn.edn" "${histories}/good.edn")
 understudy_exit(missing check_history 2 "no/such/file: cannot read" --model kv no/such/file)

@@ -34,10 +34,11 @@ TEST_CASE("joined files have byte-order marks in the middle, which are not part 
   CHECK(decoded("a\xef\xbb\xbf") == "a\xef\xbb\xbf"); // within a line it is a character
 }
 
-TEST_CASE("UTF-16 is read in both byte orders") {
-  CHECK(decoded("\xff\xfe\x6b\0\xe4\0\x0d\0\x0a\0\x3d\xd8\x00\xde"s) == "k\u00e4\n\U0001f600");
-  CHECK(decoded("\xfe\xff\0\x6b\0\xe4\0\x0d\0\x0a\xd8\x3d\xde\x00"s) == "k\u00e4\n\U0001f600");
-  CHECK(decoded("\xff\xfe\xac\x20"s) == "\u20ac");
+TEST_CASE("UTF-16 is rejected in both byte orders, with the fix") {
+  for (const auto& bytes : {"\xff\xfek\0"s, "\xfe\xff\0k"s, "k\0"s, "\0k"s}) {
+    CHECK(decoded(bytes).starts_with("error 1: "));
+    CHECK(decoded(bytes).contains(" as UTF-8"));
+  }
 }
 
 TEST_CASE("lines end with LF, CRLF or CR") {
@@ -61,15 +62,6 @@ TEST_CASE("text that is not valid UTF-8 is rejected") {
 
 TEST_CASE("a NUL byte is rejected with its line") {
   CHECK(decoded("a\n\0"s).starts_with("error 2: a NUL byte"));
-  CHECK(decoded("a\0b\0"s).starts_with("error 1: a NUL byte")); // UTF-16 without a mark
-  CHECK(decoded("\xff\xfe\0\0a\0\0\0"s).starts_with("error 1: a NUL byte")); // UTF-32
-}
-
-TEST_CASE("UTF-16 that is cut or damaged is rejected with its line") {
-  CHECK(decoded("\xff\xfe\x0a\0\x61"s).starts_with("error 2: damaged UTF-16"));
-  CHECK(decoded("\xff\xfe\x3d\xd8"s).starts_with("error 1: damaged UTF-16"));
-  CHECK(decoded("\xff\xfe\x3d\xd8\x61\0"s).starts_with("error 1: damaged UTF-16"));
-  CHECK(decoded("\xff\xfe\0\xde"s).starts_with("error 1: damaged UTF-16"));
 }
 
 TEST_CASE("text is taken line by line") {

@@ -32,10 +32,7 @@ std::string read(const std::string& content, mode_t mode = 0600) {
 } // namespace
 
 TEST_CASE("a token is read without the white space and the marks that editors add") {
-  std::string utf16 = "\xff\xfe";
-  for (const char c : token + "\r\n")
-    utf16 += {c, '\0'};
-  for (const auto& content : {token, "\n \t" + token + " \r\n\r\n", "\xef\xbb\xbf" + token, utf16})
+  for (const auto& content : {token, "\n \t" + token + " \r\n\r\n", "\xef\xbb\xbf" + token})
     CHECK(read(content) == token);
   CHECK(read(std::string(1'024, 'x')) == std::string(1'024, 'x'));
 }

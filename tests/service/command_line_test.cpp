@@ -98,10 +98,8 @@ TEST_CASE("options come from the command line first, and then from the file") {
 TEST_CASE("a configuration file is read as Windows saves it") {
   const test_support::scratch place;
   const auto path = place.path("node.toml");
-  for (const auto& content :
-       {"\xef\xbb\xbfname = \"k\u00e4se#1\"\r\nfound = true\r\n"s,
-        "name = \"k\u00e4se#1\"\rfound = true\r"s,
-        "\xff\xfen\0a\0m\0e\0=\0\"\0k\0\xe4\0s\0e\0#\0\x31\0\"\0\r\0\n\0f\0o\0u\0n\0d\0"s}) {
+  for (const auto& content : {"\xef\xbb\xbfname = \"k\u00e4se#1\"\r\nfound = true\r\n"s,
+                              "name = \"k\u00e4se#1\"\rfound = true\r"s}) {
     std::ofstream{path, std::ios::binary} << content;
     const auto got = read({"--config", path.c_str()});
     CAPTURE(got.text);

@@ -95,7 +95,7 @@ TEST_CASE("a line counts after the group, in a second group, and as people save 
   for (const auto* content :
        {"understudy {\n name = \"a\"\n}\ndirectory = \"/\"\n",
         "understudy {\n name = \"a\"\n}\nunderstudy {\n directory = \"/\"\n}\n",
-        "; caf\xe9\n[understudy]\nname = \"a\"\ndirectory = \"/\"\n",
+        "; caf\u00e9\n[understudy]\nname = \"a\"\ndirectory = \"/\"\n",
         "\xef\xbb\xbf# one\r\n[understudy] ; two\r\nname = \"a\"\r\ndata = \"/\"\r\n"})
     for (const auto& got : {shop{content}.read(), shop{content}.read_after_caf()}) {
       CHECK(got.value().node.name == "a");
@@ -106,6 +106,7 @@ TEST_CASE("a line counts after the group, in a second group, and as people save 
 TEST_CASE("a line that would be lost stops the start with its place and the cause") {
   for (const auto& [content, cause] : std::map<std::string, std::string>{
            {"understudy {\n directory = \"/\"\n", "1: the '}' of this group is missing"},
+           {"\n; caf\xe9\n", "2: the byte 0xe9 is not valid UTF-8"},
            {"understudie {\n name = \"a\"\n}\n", "2: 'name' has no effect in the group"},
            {"understudy {\n drian = 1s\n}\n", "2: unknown key 'understudy.drian'; did you mean"},
            {"understudy {\n drain = 1s\n drain = 2s\n}\n", "3: 'understudy.drain' is already set"}})

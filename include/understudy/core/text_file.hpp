@@ -48,45 +48,6 @@ namespace detail {
   return text.empty();
 }
 
-/// Adds a character in UTF-8. A half of a surrogate pair becomes bytes that are not valid UTF-8.
-inline void add_utf8(std::string& to, char32_t character) {
-  const auto add = [&](char32_t lead, int shift) {
-    to += static_cast<char>(lead | character >> shift);
-    while ((shift -= 6) >= 0)
-      to += static_cast<char>(0x80 | (character >> shift & 0x3f));
-  };
-  if (character < 0x80)
-    add(0, 0);
-  else if (character < 0x800)
-    add(0xc0, 6);
-  else if (character < 0x10000)
-    add(0xe0, 12);
-  else
-    add(0xf0, 18);
-}
-
-/// Converts UTF-16 to UTF-8. `high` is the place of the high byte in each pair: 0 or 1.
-[[nodiscard]] inline std::string from_utf16(std::string_view bytes, std::size_t high) {
-  const auto unit = [&](std::size_t at) {
-    return static_cast<char32_t>(static_cast<unsigned char>(bytes[at + high]) << 8
-                                 | static_cast<unsigned char>(bytes[at + 1 - high]));
-  };
-  std::string text;
-  text.reserve(bytes.size() / 2);
-  std::size_t at = 0;
-  for (; at + 1 < bytes.size(); at += 2) {
-    auto character = unit(at);
-    if (character >> 10 == 0x36 && at + 3 < bytes.size() && unit(at + 2) >> 10 == 0x37) {
-      character = 0x10000 + ((character & 0x3ff) << 10 | (unit(at + 2) & 0x3ff));
-      at += 2;
-    }
-    add_utf8(text, character);
-  }
-  if (at < bytes.size())
-    text += '\xff'; // half a unit: the file is cut
-  return text;
-}
-
 inline constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
 
 /// Ends all lines with LF, and removes byte-order marks from their starts. Files that were joined
@@ -106,11 +67,9 @@ inline void unify_lines(std::string& text) {
 }
 
 /// Returns an error text for an invalid byte, with advice on how to correct the file.
-[[nodiscard]] inline std::string complaint_about_byte(char byte, bool was_utf16) {
+[[nodiscard]] inline std::string complaint_about_byte(char byte) {
   if (byte == '\0')
     return "a NUL byte, which text does not contain; if this is a text file, save it as UTF-8";
-  if (was_utf16)
-    return "damaged UTF-16; save the file again as UTF-8";
   return "the byte 0x" + hex_of(byte)
          + " is not valid UTF-8; save the file as UTF-8, or convert it with iconv";
 }
@@ -149,23 +108,19 @@ inline void unify_lines(std::string& text) {
 
 } // namespace detail
 
-/// Returns the content of a text file as UTF-8. Each line ends with LF, and byte-order marks are
-/// removed.
+/// Returns the content of a text file in UTF-8, with LF in place of CRLF and CR, and without
+/// byte-order marks.
 ///
-/// The content may be UTF-8, or UTF-16 with a byte-order mark. Lines may end with LF, CRLF or CR.
-/// Fails with `undecodable` if the content has a NUL byte or another encoding, which no program can
-/// recognize reliably. The error text begins with the number of the line.
+/// Fails with `undecodable` if the content has a NUL byte or another encoding. The error text
+/// begins with the number of the line.
 [[nodiscard]] inline expected<std::string> decode_text(std::string bytes) {
-  const bool is_utf16 = bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff");
-  if (is_utf16)
-    bytes = detail::from_utf16(bytes, bytes.front() == '\xff' ? 1 : 0);
   detail::unify_lines(bytes);
   std::size_t line = 1;
   for (std::string_view rest = bytes; !rest.empty();) {
     const auto length = utf8_length(rest);
     if (length == 0 || rest.front() == '\0')
-      return fail(errc::undecodable, std::to_string(line) + ": "
-                                         + detail::complaint_about_byte(rest.front(), is_utf16));
+      return fail(errc::undecodable,
+                  std::to_string(line) + ": " + detail::complaint_about_byte(rest.front()));
     line += rest.front() == '\n' ? 1 : 0;
     rest.remove_prefix(length);
   }

@@ -44,6 +44,9 @@ struct submit_options {
   bool may_be_unmet = false; ///< the result commits even if a bound or a condition is not met
 };
 
+/// The result of `retry_later`. A compiler shows this name if a handler has a plain return type.
+using error_that_needs_the_return_type_caf_result = caf::error;
+
 namespace detail {
 
 /// A `Value` converts to the reply of `M`, which may change the number. CAF does that silently.
@@ -276,6 +279,7 @@ public:
   /// An empty name refuses the open message. Without an open message, the call ends the actor.
   template <actor_kind To = K, class M>
   void send(std::string_view to, const M& what, any_interval delay = {}) const {
+    assert_receiver<To, M>();
     own_->send(letter<To>(to, what, detail::valid_delay(delay)));
   }
 
@@ -289,6 +293,7 @@ public:
   template <actor_kind To = K, class M>
   [[nodiscard]] expected<mail::reply_of<M>> request(std::string_view to, const M& what,
                                                     const request_options& how = {}) const {
+    assert_receiver<To, M>();
     auto& own = waiting();
     const auto encode = [&](const M& one) { return detail::try_letter<To>(to, one); };
     const auto body = detail::request_in_handler(own, own.in_version(what, false, encode),
@@ -378,7 +383,7 @@ public:
   /// the first of its mailbox, its changes and its reply are discarded, and no attempt counts.
   ///
   /// The handler must still end the message. It can return or deliver the result for that.
-  caf::error retry_later(any_interval pause) const {
+  error_that_needs_the_return_type_caf_result retry_later(any_interval pause) const {
     if (auto* effects = own_->effects_of("retry_later"))
       effects->again = {.pause = pause, .is_deferral = true};
     return as_caf_error({errc::rejected, "the message runs again later"});
@@ -435,6 +440,12 @@ public:
   [[nodiscard]] std::uint32_t version() const { return own_->version; }
 
 private:
+  template <class To, class M> static void assert_receiver() {
+    static_assert(message_of<M, To> || !std::same_as<To, K>,
+                  "name the receiver's kind, as in me.send<KIND>(name, message), or list this "
+                  "message once in the `messages` of the handler's own kind");
+  }
+
   [[nodiscard]] detail::serving_state& waiting() const {
     static_assert(!detail::never_blocks<K, named>,
                   "me.request and me.query wait for a reply: list the handler's message in the "

@@ -236,14 +236,9 @@ private:
   }
 
   void read_file(const std::string& path, bool is_for_caf, bool owns_file) {
-    auto content = read_text_file(path, file_bytes_max);
-    if (!content && is_for_caf) // CAF takes any encoding of single bytes, such as Latin-1
-      if (auto raw = read_whole_file(path, file_bytes_max); raw && raw->find('\0') == raw->npos) {
-        unify_lines(*raw);
-        content = std::move(raw);
-      }
-    auto all = content.and_then(
-        [&](std::string text) { return config_parser::parse(std::move(text), path, is_for_caf); });
+    auto all = read_text_file(path, file_bytes_max).and_then([&](std::string text) {
+      return config_parser::parse(std::move(text), path, is_for_caf);
+    });
     if (!all)
       return refuse({}, all.error().detail);
     for (auto& one : *all)
