@@ -94,6 +94,7 @@ struct meter {
 struct till {
   static constexpr std::string_view kind_name = "till";
   using messages = understudy::commands<meter::report>;
+  static kind_options hosting() { return {.runs_ahead = true}; }
   std::int64_t handle(meter::report) { return ++reports; }
   std::int64_t reports = 0;
 };
@@ -127,9 +128,8 @@ struct shop_node {
   sharing_config config;
   caf::actor_system system{config};
   understudy::node<shop> node;
-  named_host host
-      = checked(spawn_host(system, node.member<boxes>(),
-                           {kind<meter>(), kind<till>({.runs_ahead = true})}, {.log = {}}));
+  named_host host = checked(
+      spawn_host(system, node.member<boxes>(), {kind<meter>(), kind<till>()}, {.log = {}}));
   understudy::admin_port port = checked(understudy::admin_port::open(
       {.listen = "127.0.0.1:0",
        .insecure = true,

@@ -515,7 +515,7 @@ TEST_CASE_FIXTURE(table, "an actor in front of the forwarder stops its node only
     const auto source = as_actor<lists>(
         [gate](const part_link&) { return caf::actor_cast<component_actor<lists>>(gate); });
     const auto own = add_node({.found = true, .parts = {in_front_of<forwarder>("gate", source)}});
-    auto first = own.submit(site::tick{}, patience);
+    [[maybe_unused]] auto first = own.submit(site::tick{}, patience);
     auto second = own.submit(site::tick{}, patience);
 
     const bool waits = how == skips || how == never_fulfills;

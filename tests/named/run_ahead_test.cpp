@@ -133,7 +133,7 @@ TEST_CASE_FIXTURE(backlog, "the replies of a run are those of one message at a t
 }
 
 TEST_CASE_FIXTURE(backlog, "a timer that an earlier message of the run cancels takes no effect") {
-  got(names.send<wallet>("w", wallet::plan_bonus{})).value();
+  REQUIRE(got(names.send<wallet>("w", wallet::plan_bonus{})));
   add(2, wallet::pay{});
   add(1, wallet::pay{.cancels_bonus = true});
   CHECK(drain() == counted_to(3));

@@ -253,4 +253,14 @@ TEST_CASE_FIXTURE(host_bench, "a backlog of a kind that does not run ahead gets 
   CHECK(warnings.at(0).contains("set runs_ahead"));
 }
 
+TEST_CASE_FIXTURE(host_bench, "one message that its handler keeps deferring is no backlog") {
+  start_host();
+  apply(mail::letter{"k/a"});
+  for (int i = 0; i < 150; ++i) {
+    run(200ms);
+    end("k/a", {{.how = ending::crashed}, {}, {.pause = 100ms, .is_deferral = true}});
+  }
+  CHECK(std::ranges::none_of(warnings, [](const auto& one) { return one.contains("backlog"); }));
+}
+
 } // namespace mailboxes_ahead_test

@@ -39,12 +39,13 @@ inline constexpr std::array<std::string_view, 4> level_names{"debug", "info", "w
   return std::nullopt;
 }
 
+inline constexpr std::size_t log_value_bytes_max = 1'000;
+
 /// Returns a value for a log line, in quotes if it has special characters. The result is always a
-/// single line of UTF-8, and is cut after 1,000 bytes.
+/// single line of UTF-8, and is cut after `log_value_bytes_max`.
 [[nodiscard]] inline std::string log_value(std::string_view value) {
-  constexpr std::size_t length_max = 1'000;
-  const bool cut = value.size() > length_max;
-  value = value.substr(0, length_max);
+  const bool cut = value.size() > log_value_bytes_max;
+  value = value.substr(0, log_value_bytes_max);
   const bool bare
       = !value.empty() && !cut && value.find_first_of(" \t\r\n\"=\\") == std::string_view::npos
         && value.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"

@@ -155,10 +155,14 @@ private:
     if (!allows_changes(asked, reply))
       return false;
     // Other bodies may have secrets, or data that must be erasable.
-    if (entry->encode(asked.body))
-      log(entry->logged_as(rest_of(asked)), entry->structure == "mailboxes"
-                                                ? asked.body
-                                                : std::to_string(asked.body.size()) + " bytes");
+    if (!entry->encode(asked.body))
+      return true;
+    if (const auto request = entry->logged_as(rest_of(asked)); entry->structure != "mailboxes")
+      log(request, std::to_string(asked.body.size()) + " bytes");
+    else if (entry->name.ends_with("_many"))
+      log_list(request, asked.body);
+    else
+      log(request, asked.body);
     return true;
   }
 
@@ -340,6 +344,16 @@ private:
   void log(const std::string& request, const std::string& fields) const {
     options_.log.line(level::warning, "operator_command",
                       {{"request", request}, {"fields", fields}});
+  }
+
+  /// Continues after a comma in further lines, because the log would cut off most ids.
+  void log_list(const std::string& request, std::string_view fields) const {
+    while (!fields.empty()) {
+      const auto comma = fields.find(',', log_value_bytes_max - 100);
+      const auto size = std::min(comma, fields.size() - 1) + 1;
+      log(request, std::string{fields.substr(0, size)});
+      fields.remove_prefix(size);
+    }
   }
 
   const catalog all_;
