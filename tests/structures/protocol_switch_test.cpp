@@ -229,7 +229,8 @@ TEST_CASE("an older cluster of a sole structure keeps its version, which its ado
 
 TEST_CASE("a state machine stops at a switch that shows its number to be wrong") {
   const auto numbers = detail::numbers_of(kind_of<shop<2, 2>>().structures, 1);
-  const configuration in{.protocol_version = protocol_newest, .numbers = {1, numbers}};
+  const configuration in{
+      .cluster = {}, .protocol_version = protocol_newest, .numbers = {1, numbers}};
   replica state{make_port<shop<2, 1>>()};
   apply_entries first{{{{1}, {1}, {}, share(std::make_shared<const configuration>(in))}}};
   outbox out;
