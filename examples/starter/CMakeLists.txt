@@ -1,6 +1,7 @@
 # A service to copy: see docs/start/tutorial.md of understudy.
 cmake_minimum_required(VERSION 4.4)
 project(guest_carts LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # with the scan, g++ can fail on unusual paths
 
 find_package(understudy 0.11 REQUIRED COMPONENTS service)
 

@@ -6,6 +6,7 @@
 #   subdirectory  add_subdirectory
 cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # with the scan, g++ can fail on unusual paths
 
 if(CONSUME STREQUAL "subdirectory")
   set(vendored "${CMAKE_BINARY_DIR}/service [2]/third_party/understudy")

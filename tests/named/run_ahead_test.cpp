@@ -40,7 +40,8 @@ struct wallet {
     using reply = int;
   };
   struct plan_bonus {};
-  using messages = commands<pay, pay_blocking, pay_later, plan_bonus>;
+  struct push {}; ///< makes a sender release the requests that it holds back
+  using messages = commands<pay, pay_blocking, pay_later, plan_bonus, push>;
 
   int balance = 0;
 };
@@ -75,7 +76,7 @@ caf::behavior serve(caf::event_based_actor*, const named<wallet>& me) {
   return me.behavior(
       on_pay, blocking([me](wallet::pay_blocking) { return ++me.state().balance; }),
       [me](wallet::pay_later) -> caf::result<int> { return ++me.state().balance; },
-      [me](wallet::plan_bonus) { me.set_timer("bonus", wallet::pay{}, 0s); });
+      [me](wallet::plan_bonus) { me.set_timer("bonus", wallet::pay{}, 0s); }, [](wallet::push) {});
 }
 
 /// The messages of a test wait in the mailbox, until `drain` starts the host.
@@ -88,7 +89,8 @@ struct backlog : small_cluster<mailboxes> {
   /// Returns the balances in the replies, with 0 for a refusal.
   std::vector<int> drain(bool runs_ahead = true) {
     const auto waiting = [&] { return got(first.query(mailboxes::get_usage{})).value().waiting; };
-    REQUIRE(eventually([&] { return waiting() >= replies.size(); }));
+    REQUIRE(got(names.send<wallet>("w", wallet::push{})));
+    REQUIRE(waiting() > replies.size());
     const auto before = first.status().applied;
     const auto host
         = spawn_host(system, first, {kind<wallet>(serve, {.pauses = {}, .runs_ahead = runs_ahead})},
@@ -98,6 +100,7 @@ struct backlog : small_cluster<mailboxes> {
     balances.reserve(replies.size());
     for (auto& one : replies)
       balances.push_back(got(std::move(one)).value_or(0));
+    REQUIRE(eventually([&] { return waiting() == 0; }));
     entries = first.status().applied - before;
     return balances;
   }
@@ -137,7 +140,6 @@ TEST_CASE_FIXTURE(backlog, "a timer that an earlier message of the run cancels t
   add(2, wallet::pay{});
   add(1, wallet::pay{.cancels_bonus = true});
   CHECK(drain() == counted_to(3));
-  CHECK(got(first.query(mailboxes::get_usage{})).value().waiting == 0);
   CHECK(got(names.state<wallet>("w")).value().balance == 3);
 }
 

@@ -246,7 +246,7 @@ TEST_CASE_FIXTURE(host_bench, "a backlog of a kind that does not run ahead gets 
   run(2s);
   for (int i = 0; i < 150; ++i) {
     REQUIRE(actors.at("k/a")->open.value().followers.empty());
-    CHECK(warnings.size() == (i <= 100 ? 0 : 1));
+    CHECK(warnings.size() == (i < 100 ? 0 : 1));
     end("k/a", {{}, {}, mail::retry_terms::of_run(1)});
     run(i == 0 ? 2s : 5ms);
   }

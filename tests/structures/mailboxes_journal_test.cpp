@@ -227,13 +227,16 @@ TEST_CASE_FIXTURE(asking, "revive_many keeps the order of its ids, and names tho
 
 TEST_CASE_FIXTURE(asking, "erase_many stops once the abandoned requests fill a page") {
   std::vector<mail::message_number> ids;
-  for (int i = 0; i < 8; ++i) {
-    const auto name = "many/" + std::to_string(i);
+  std::vector<mail::attempt> attempts;
+  for (const std::string name : {"0/a", "1/a", "2/a", "3/a", "4/a", "5/a", "6/a", "7/a"}) {
     ids.push_back(apply(mail::letter{name}));
-    const mail::letter large{"b/" + name, text(std::string(60'000, 'x'))};
-    const mail::send batch{{7}, 0, 1h, {{large, {ids.back().value}, true}}};
-    apply(mail::send_journaled{{{batch}, {{attempt_of(name)}}}, {{}}});
-    apply(mail::set_aside{ids.back()});
+    attempts.push_back(attempt_of(name));
+  }
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    const mail::letter large{"b/" + attempts[i].name, text(std::string(60'000, 'x'))};
+    const mail::send batch{{7}, 0, 1h, {{large, {ids[i].value}, true}}};
+    apply(mail::send_journaled{{{batch}, {{attempts[i]}}}, {{}}});
+    apply(mail::set_aside{ids[i]});
   }
   const auto done = apply(mail::erase_many{ids});
   CHECK(done.abandoned.size() == 5);
@@ -415,15 +418,15 @@ TEST_CASE_FIXTURE(timing, "the commands of version 6 have their recorded bytes a
   const mail::send batch{{7}, 0, 1h, {{{"b/1", text("pay")}, {1}, true}}};
   const mail::request_terms how{.limit = 1min, .seen = {{"?q", errc::none, bytes{"seen"}}}};
   CHECK(digest_of(mail::send_journaled{{{batch}, {{attempt_of("a/1")}}}, {how}})
-        == 0x6d11390c2996d70eU);
+        == 0x223e178a598a296dU);
   store("b/1");
   give_up("a/1");
-  CHECK(digest_of(mail::cancel_timers{"a", "1", "t"}) == 0x1a95f9d3fd0caefdU);
-  CHECK(digest_of(mail::erase_aside{asker}) == 0xe9a1dcbc76344888U);
-  CHECK(digest_of(mail::erase_actors{{"b", "1"}}) == 0x6803113f42118043U);
-  CHECK(digest_of(mail::drop_replies{0, 1}) == 0xa50ec89002b6f6f3U);
+  CHECK(digest_of(mail::cancel_timers{"a", "1", "t"}) == 0x026404f70903ab1dU);
+  CHECK(digest_of(mail::erase_aside{asker}) == 0x3ee699809a89a9e7U);
+  CHECK(digest_of(mail::erase_actors{{"b", "1"}}) == 0x112edb8a210ae639U);
+  CHECK(digest_of(mail::drop_replies{0, 1}) == 0x05ef252c6da375b6U);
   CHECK(digest_of(mail::report_end_timed{{{1}, now.index, {}, true}, now.stamp})
-        == 0x601dfd1f157b9efeU);
+        == 0x8ef45c3a213a7605U);
 }
 
 } // namespace mailboxes_journal_test

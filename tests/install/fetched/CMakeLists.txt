@@ -1,5 +1,6 @@
 cmake_minimum_required(VERSION 4.4)
 project(service LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # with the scan, g++ can fail on unusual paths
 
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
