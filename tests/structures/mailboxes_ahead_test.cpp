@@ -259,6 +259,7 @@ TEST_CASE_FIXTURE(host_bench, "one message that its handler keeps deferring is n
   for (int i = 0; i < 150; ++i) {
     run(200ms);
     end("k/a", {{.how = ending::crashed}, {}, {.pause = 100ms, .is_deferral = true}});
+    run(5ms);
   }
   CHECK(std::ranges::none_of(warnings, [](const auto& one) { return one.contains("backlog"); }));
 }

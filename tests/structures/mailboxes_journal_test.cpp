@@ -29,9 +29,9 @@ struct journaled_office : guarded_office {
   }
 
   /// Sends the first request of an attempt to a name. Returns the error that comes at once.
-  errc request(const std::string& from, const std::string& to,
-               const mail::request_terms& how = {}) {
-    const mail::send batch{{7}, 0, 1'000h, {{{to, text("pay")}, {++tickets}, true}}};
+  errc request(const std::string& from, const std::string& to, const mail::request_terms& how = {},
+               const std::string& body = "pay") {
+    const mail::send batch{{7}, 0, 1'000h, {{{to, text(body)}, {++tickets}, true}}};
     const auto got = apply_and_reload(mail::send_journaled{{{batch}, {{attempt_of(from)}}}, {how}});
     return got.refused.empty() ? errc::none : got.refused[0].error;
   }
@@ -227,18 +227,14 @@ TEST_CASE_FIXTURE(asking, "revive_many keeps the order of its ids, and names tho
 
 TEST_CASE_FIXTURE(asking, "erase_many stops once the abandoned requests fill a page") {
   std::vector<mail::message_number> ids;
-  std::vector<mail::attempt> attempts;
-  for (const std::string name : {"0/a", "1/a", "2/a", "3/a", "4/a", "5/a", "6/a", "7/a"}) {
+  for (const std::string name : {"k/0", "k/1", "k/2", "k/3", "k/4", "k/5", "k/6", "k/7"}) {
     ids.push_back(apply(mail::letter{name}));
-    attempts.push_back(attempt_of(name));
-  }
-  for (std::size_t i = 0; i < ids.size(); ++i) {
-    const mail::letter large{"b/" + attempts[i].name, text(std::string(60'000, 'x'))};
-    const mail::send batch{{7}, 0, 1h, {{large, {ids[i].value}, true}}};
-    apply(mail::send_journaled{{{batch}, {{attempts[i]}}}, {{}}});
-    apply(mail::set_aside{ids[i]});
+    REQUIRE(request(name, "b", {}, std::string(60'000, 'x')) == errc::none);
+    store("b");
+    give_up(name);
   }
   const auto done = apply(mail::erase_many{ids});
+  CHECK(done.skipped.empty());
   CHECK(done.abandoned.size() == 5);
   CHECK(done.rest == 3);
   CHECK(usage().set_aside == 3);
