@@ -82,6 +82,7 @@ struct dossier {
 struct wallet {
   static constexpr std::string_view kind_name = "wallet";
   using messages = understudy::commands<tally::add>;
+  static kind_options hosting() { return {.runs_ahead = true}; }
   std::int64_t handle(const tally::add& what) { return sum += what.by; }
   std::int64_t sum = 0;
 };
@@ -105,9 +106,8 @@ using service_node = understudy::node<service>;
                        blocking([](tally::hang) { std::this_thread::sleep_for(5s); }),
                        [me](tally::ring) { ++me.state().sum; });
   };
-  return checked(spawn_host(
-      node.body().system, node.member<entities>(),
-      {kind<tally>(serve), kind<dossier>(), kind<wallet>({.runs_ahead = true})}, options));
+  return checked(spawn_host(node.body().system, node.member<entities>(),
+                            {kind<tally>(serve), kind<dossier>(), kind<wallet>()}, options));
 }
 
 void host_forever(const service_node& node) {

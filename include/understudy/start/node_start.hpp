@@ -130,8 +130,9 @@ struct node_start {
                     .seed = random.next(),
                     .log = o.log,
                     .voters = std::move(voters),
-                    .timing = o.timing,
-                    .kinds = o.accept_types ? std::vector<std::string>{} : o.monitor.kinds};
+                    .timing = o.timing};
+  if (!o.accept_types)
+    wish.kinds = o.monitor.kinds;
   if (start.returning)
     wish.former_address = start.returning->self.address;
   if (auto read = read_notes(o.directory, start.identity(), start.found, draw_seed(0), wish); !read)
