@@ -31,8 +31,8 @@ understudy_exit(good_kv check_history 0 "linearizable" --model kv "${histories}/
 understudy_exit(bad_kv check_history 1 "get of" --model kv "${histories}/bad_kv.edn")
 understudy_exit(limit check_history 3 "good.edn: unknown"
   --model cas-register --configurations 1 "${histories}/good.edn")
-understudy_exit(bad_utf16.log check_history 2 "bad_utf16.log:1: .* as UTF-8"
-  --model cas-register "${histories}/bad_utf16.log")
+understudy_exit(utf16 check_history 2 "utf16.log:1: the byte 0xff is not valid UTF-8"
+  --model cas-register "${PROJECT_SOURCE_DIR}/tests/examples/utf16.log")
 understudy_exit(torn check_history 2 "torn.edn:2:27: the text ends"
   --model cas-register "${PROJECT_SOURCE_DIR}/tests/examples/torn.edn" "${histories}/good.edn")
 understudy_exit(missing check_history 2 "no/such/file: cannot read" --model kv no/such/file)
