@@ -3,6 +3,7 @@
 #include <understudy/core/assert.hpp>
 #include <understudy/options/config_parser.hpp>
 #include <understudy/options/option_values.hpp>
+#include <understudy/transport/toml_settings.hpp>
 
 using namespace understudy::detail;
 
@@ -15,8 +16,7 @@ template <class T> void convert(const std::string& text) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto text = understudy::decode_text({data, data + size}).value_or("");
-  for (const bool is_for_caf : {false, true}) {
-    const auto all = config_parser::parse(text, "file", is_for_caf);
+  for (const auto& all : {toml_settings(text, "file"), config_parser::parse(text, "file")}) {
     UNDERSTUDY_ASSERT(all || all.error().detail.starts_with("file:"), "an error has its place");
     for (const auto& one : all.value_or(std::vector<config_setting>{}))
       for (const auto& value : split_lists(one.values.value_or(texts{}))) {

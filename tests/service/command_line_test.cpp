@@ -108,11 +108,17 @@ TEST_CASE("a configuration file is read as Windows saves it") {
   }
 }
 
-TEST_CASE("seeds on several lines are all read") {
+TEST_CASE("a configuration file may use all forms of TOML") {
   const test_support::scratch place;
-  const auto path = place.path("node.ini");
-  std::ofstream{path} << "seed = a:1\nlisten = 127.0.0.1:2\nseed = b:1\n";
-  CHECK(seeds_in(read({"--config", path.c_str()})) == "tcp:a:1 tcp:b:1 ");
+  const auto path = place.path("node.toml");
+  std::ofstream{path} << "seed = [\n  'a:1', # the founder\n  'b:1',\n]\n"
+                         "understudy.name = \"caf\\u00e9\"\nlog-bytes-max = 1_000_000_000\n"
+                         "listen = '127.0.0.1:2'\n";
+  const auto got = read({"--config", path.c_str()});
+  CAPTURE(got.text);
+  CHECK(seeds_in(got) == "tcp:a:1 tcp:b:1 ");
+  CHECK(got.options.node.name == "caf\u00e9");
+  CHECK(got.options.node.core.log_bytes_max == 1'000'000'000);
 }
 
 TEST_CASE("a wrong name is answered with the nearest right one") {
@@ -131,15 +137,15 @@ TEST_CASE("a wrong key of the file is answered likewise") {
   CHECK(says(refused_file(place, "\nnmae = \"a\"\n"),
              path + ":2: unknown key 'nmae'; did you mean name?"));
   CHECK(says(refused_file(place, "leave_limit = 3\n"), "did you mean leave-limit?"));
-  CHECK(says(refused_file(place, "NAME = a\n"), "did you mean name?"));
+  CHECK(says(refused_file(place, "NAME = 'a'\n"), "did you mean name?"));
   CHECK(says(refused_file(place, "[http]\nport = 3\n"), ":2: unknown key 'http.port'"));
   CHECK_FALSE(says(refused_file(place, "nope = 3\n"), "did you mean"));
   CHECK(says(refused_file(place, "help = true\n"), ":1: unknown key 'help'"));
   CHECK(says(refused_file(place, "\ndrain = \"soon\"\n"), ":2: drain must be a time such as"));
-  CHECK(says(refused_file(place, "drain = 2,5\n"), ":1: 'drain' needs one value, but has 2"));
-  CHECK(says(refused_file(place, "name\n"), ":1: 'name' has no value"));
-  CHECK(says(refused_file(place, "name = a\ndrain = 1\nname = b\n"),
-             ":3: 'name' is already set at " + path + ":1"));
+  CHECK(says(refused_file(place, "drain = [2, 5]\n"), ":1: 'drain' needs one value, but has 2"));
+  CHECK(says(refused_file(place, "\nname = a\n"), path + ":2: "));
+  CHECK(says(refused_file(place, "name = 'a'\ndrain = 1\nunderstudy.name = 'b'\n"),
+             ":3: 'understudy.name' is already set at " + path + ":1"));
   CHECK(says(refused_file(place, "name = \"k\xe4se\"\n"), ":1: the byte 0xe4 is not valid UTF-8"));
   CHECK(says(refused({"--found", "--config", "/no/such/file"}), "/no/such/file"));
 }
@@ -344,12 +350,12 @@ TEST_CASE("--data overrides a program that runs in memory") {
 TEST_CASE("--recover overrides the ways in which the file starts a cluster") {
   const test_support::scratch place;
   const auto path = place.path("service.conf");
-  std::ofstream{path} << "expect = 3\nseed = a:1\n";
+  std::ofstream{path} << "expect = 3\nseed = 'a:1'\n";
   const auto got = read({"--config", path.c_str(), "--recover", "/"}, {});
   CHECK(got.options.recover == "/");
   CHECK(got.options.node.expect == 0);
   CHECK(got.options.node.seeds.empty());
-  std::ofstream{path, std::ios::app} << "recover = /\n";
+  std::ofstream{path, std::ios::app} << "recover = '/'\n";
   CHECK(says(read({"--config", path.c_str()}, {}).text, ":3: --recover founds a new cluster"));
 }
 
@@ -361,7 +367,7 @@ TEST_CASE("an application's own options are read like the others, and win over t
       .own = {{"name", &name, "of the shop"}, {"tills", &tills}, {"pause", &pause}}};
   const test_support::scratch place;
   const auto path = place.path("service.conf");
-  std::ofstream{path} << "found\ntills = 4\n";
+  std::ofstream{path} << "found = true\ntills = 4\n";
   const auto got
       = read({"--config", path.c_str(), "--name=shop", "--understudy.name=a", "--pause=2min"}, own);
   CHECK(got.options.node.name == "a");
@@ -381,7 +387,7 @@ TEST_CASE("an application's list has commas, and quotes in a file keep an item w
   CHECK(towns == std::vector<std::string>{"Rome", "New York", "[Ulm]", "Oslo"});
   const test_support::scratch place;
   const auto path = place.path("service.conf");
-  std::ofstream{path} << "town = Rome,\"Paris, Texas\"\n";
+  std::ofstream{path} << "town = ['Rome', 'Paris, Texas']\n";
   CHECK_FALSE(read({"--config", path.c_str()}, own).over);
   CHECK(towns == std::vector<std::string>{"Rome", "Paris, Texas"});
 }

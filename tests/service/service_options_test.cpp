@@ -103,6 +103,15 @@ TEST_CASE("a line counts after the group, in a second group, and as people save 
     }
 }
 
+TEST_CASE("a TOML file sets the options that the application has declared to CAF") {
+  shop app{"zone = 'north'\n[shop]\ntills = 1_000\nprices = {tea = 0x10}\n"};
+  const std::vector words{"shop", "--found", "--config", app.path.c_str()};
+  REQUIRE(service_options_from(app, static_cast<int>(words.size()), words.data()));
+  CHECK(app.zone == "north");
+  CHECK(app.tills == 1000);
+  CHECK(app.prices == std::map<std::string, int>{{"tea", 16}});
+}
+
 TEST_CASE("a line that would be lost stops the start with its place and the cause") {
   for (const auto& [content, cause] : std::map<std::string, std::string>{
            {"understudy {\n directory = \"/\"\n", "1: the '}' of this group is missing"},

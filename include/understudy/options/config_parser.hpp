@@ -2,10 +2,10 @@
 #pragma once
 
 /// \file
-/// Parses the text of a configuration file.
+/// Parses a file of `--config-file`, because CAF drops a faulty line without an error.
 ///
-/// Each line sets an option, such as `name = "a"` in TOML or `name = a` in INI. A list may have
-/// brackets and several lines. `#` and `;` begin a comment. `[group]` and `group { }` name groups.
+/// It takes the syntax of both versions of CAF: `name = a` or `name: "a"`, nested lists and
+/// `<URI>`. `#` and `;` begin a comment. `[group]` and `group { }` name groups.
 
 #include <understudy/core/text_file.hpp>
 
@@ -18,18 +18,17 @@ struct config_setting {
   std::string key = {}; ///< with its groups, such as `understudy.name`
   std::optional<std::vector<std::string>> values = {}; ///< null: the key has no `=`
   std::string place = {};                              ///< FILE:LINE
-  std::string raw = {}; ///< the value as it is written, without comments
+  std::string raw = {}; ///< the value in CAF's syntax, without comments
   bool operator==(const config_setting&) const = default;
 };
 
 class config_parser {
 public:
-  /// `is_for_caf` selects the syntax of both versions of CAF: several settings in a line, `:` for
-  /// `=`, nested lists, `<URI>`, and `\n`, `\r` and `\t`. An error begins with FILE:LINE.
-  [[nodiscard]] static expected<std::vector<config_setting>>
-  parse(std::string text, std::string path, bool is_for_caf) {
+  /// An error begins with FILE:LINE.
+  [[nodiscard]] static expected<std::vector<config_setting>> parse(std::string text,
+                                                                   std::string path) {
     try {
-      return config_parser{std::move(text), std::move(path), is_for_caf}.settings();
+      return config_parser{std::move(text), std::move(path)}.settings();
     } catch (const failure& why) {
       return tl::unexpected{why};
     }
@@ -39,8 +38,8 @@ private:
   static constexpr std::string_view no_break_space = "\u00a0"; // in text from web pages
   static constexpr std::size_t depth_max = 32, key_bytes_max = 255;
 
-  config_parser(std::string text, std::string path, bool is_for_caf)
-      : text_{std::move(text)}, path_{std::move(path)}, is_for_caf_{is_for_caf} {}
+  config_parser(std::string text, std::string path)
+      : text_{std::move(text)}, path_{std::move(path)} {}
 
   [[nodiscard]] std::string place() const { return path_ + ':' + std::to_string(line_); }
 
@@ -86,17 +85,17 @@ private:
         if (!skip() || !take("]"))
           reject("the ']' of this section is missing");
       } else {
-        const auto name = next_is("{") ? "" : word(is_for_caf_ ? "={}:" : "={}");
+        const auto name = next_is("{") ? "" : word("={}:");
         config_setting next{groups.back().key + name, {}, place()};
         if (next.key.size() > key_bytes_max || groups.size() > depth_max)
           reject("the key " + in_quotes(next.key) + " is too long, or has too many groups");
-        const bool has_value = skip() && take(is_for_caf_ ? "=:" : "=");
+        const bool has_value = skip() && take("=:");
         if (skip(has_value ? "" : ",") && take("{")) {
           groups.push_back({next.key + (name.empty() ? "" : "."), {}, next.place});
           continue;
         }
         if (has_value)
-          add_values(next, is_for_caf_ || groups.size() > 1);
+          add_values(next);
         if (skip() && !next_is(",\n}"))
           reject_rest();
         all.push_back(std::move(next));
@@ -107,8 +106,7 @@ private:
     return all;
   }
 
-  /// With `is_single`, only brackets make a list.
-  void add_values(config_setting& to, bool is_single) {
+  void add_values(config_setting& to) {
     const auto* first = left_.data();
     auto& values = to.values.emplace();
     if (left_.empty() || next_is("\n,}"))
@@ -119,14 +117,12 @@ private:
           reject("the ']' of this list is missing", to.place);
         else if (take(depth > 1 ? "]}" : "]"))
           --depth;
-        else if (is_for_caf_ && depth < depth_max && take("[{"))
+        else if (depth < depth_max && take("[{"))
           ++depth;
         else
-          values.push_back(word(depth > 1 ? "[]{}=:" : is_for_caf_ ? "[]{}" : "]"));
+          values.push_back(word(depth > 1 ? "[]{}=:" : "[]{}"));
     } else {
-      do
-        values.push_back(word(is_single ? "]}" : "]"));
-      while (!is_single && skip(",") && !next_is("\n"));
+      values.push_back(word("]}"));
     }
     to.raw = {first, left_.data()};
   }
@@ -134,14 +130,14 @@ private:
   /// Takes a word, which may be in quotes. It ends at space or one of `ends`.
   [[nodiscard]] std::string word(std::string_view ends) {
     const auto is_over = [&] {
-      return left_.empty() || next_is(is_for_caf_ ? " \t\n,#;" : " \t\n,") || next_is(ends)
+      return left_.empty() || next_is(" \t\n,#;") || next_is(ends)
              || left_.starts_with(no_break_space);
     };
     if (is_over())
       reject_rest();
-    if (next_is(is_for_caf_ ? "\"'<" : "\"'")) {
+    if (next_is("\"'<")) {
       auto text = quoted(next_is("<") ? '>' : left_.front());
-      if (!is_over() && !next_is("#;"))
+      if (!is_over())
         reject("unexpected text after the quotes of " + in_quotes(text));
       return text;
     }
@@ -149,8 +145,7 @@ private:
     for (; !is_over(); left_.remove_prefix(1))
       text += left_.front();
     // Each of these characters may be part of the value, or a mistake.
-    for (const auto* special :
-         {"#", ";", "\"", "'", "\u2018", "\u2019", "\u201c", "\u201d", "\u201e"})
+    for (const auto* special : {"\"", "'", "\u2018", "\u2019", "\u201c", "\u201d", "\u201e"})
       if (text.find(special) != std::string::npos)
         reject(in_quotes(text) + " has the special character " + in_quotes(special)
                + "; write the value between \" and \"");
@@ -161,8 +156,9 @@ private:
     std::string text;
     for (left_.remove_prefix(1); !take({&end, 1}); left_.remove_prefix(1)) {
       const bool is_escaped = end == '"' && take("\\");
-      if (is_escaped && !next_is(is_for_caf_ ? "\"\\nrt" : "\"\\"))
-        reject(R"(a backslash is only valid before " or \; write the text between ' and ')");
+      if (is_escaped && !next_is("\"\\nrt"))
+        reject(
+            R"(a backslash is only valid before ", \, n, r or t; write the text between ' and ')");
       if (left_.empty() || next_is("\n"))
         reject("the quotes of " + in_quotes(text) + " are not closed");
       text += is_escaped ? "\"\\\n\r\t"[std::string_view{"\"\\nrt"}.find(left_[0])] : left_[0];
@@ -171,7 +167,6 @@ private:
   }
 
   std::string text_, path_;
-  bool is_for_caf_;
   std::string_view left_ = text_;
   std::size_t line_ = 1;
 };

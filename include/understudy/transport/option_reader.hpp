@@ -5,6 +5,7 @@
 /// Fills a table of options from the command line, from files and from CAF's configuration.
 
 #include <understudy/transport/option_group.hpp>
+#include <understudy/transport/toml_settings.hpp>
 #include <understudy/version.hpp>
 
 #include <iostream>
@@ -48,7 +49,7 @@ public:
     using enum option_kind;
     config_ = &config;
     declare_options(table, config);
-    for (const auto& one : {program_option{"config", {}, "read this file (TOML or INI)", "FILE"},
+    for (const auto& one : {program_option{"config", {}, "read this TOML file", "FILE"},
                             {"config-file", {}, "read this file, which has CAF's syntax", "FILE"},
                             {"help", {}, "print this help; --long-help adds CAF's options"},
                             {"version", {}, "print the version"}})
@@ -237,7 +238,7 @@ private:
 
   void read_file(const std::string& path, bool is_for_caf, bool owns_file) {
     auto all = read_text_file(path, file_bytes_max).and_then([&](std::string text) {
-      return config_parser::parse(std::move(text), path, is_for_caf);
+      return is_for_caf ? config_parser::parse(std::move(text), path) : toml_settings(text, path);
     });
     if (!all)
       return refuse({}, all.error().detail);

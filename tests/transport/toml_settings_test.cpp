@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/transport/toml_settings.hpp>
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace toml_settings_test {
+
+using understudy::detail::toml_settings;
+
+namespace {
+
+/// Returns the settings as text, such as `f:1 seed=a|b|`, or the error text.
+std::string parsed(const std::string& text) {
+  const auto settings = toml_settings(text, "f");
+  if (!settings)
+    return settings.error().detail;
+  std::string all;
+  for (const auto& one : *settings) {
+    all += (all.empty() ? "" : " ") + one.place + ' ' + one.key + '=';
+    for (const auto& value : one.values.value_or(understudy::detail::texts{"none"}))
+      all += value + '|';
+  }
+  return all;
+}
+
+std::string for_caf(const std::string& value) {
+  return toml_settings("a = " + value, "f").value().at(0).raw;
+}
+
+} // namespace
+
+TEST_CASE("each value of TOML becomes the text that its flag takes") {
+  CHECK(parsed("a = [1_000, 0x10, 0o17, 0b11, -2]") == "f:1 a=1000|16|15|3|-2|");
+  CHECK(parsed("a = [0.1, 1_0.5, 2.0, true]") == "f:1 a=0.1|10.5|2.0|true|");
+  CHECK(parsed(R"(a = ["caf\u00e9", """b""", 'c\d', ""])") == "f:1 a=caf\u00e9|b|c\\d||");
+  CHECK(parsed("a = 2027-01-08") == "f:1 a=2027-01-08|");
+  CHECK(parsed("a = []") == "f:1 a=");
+  CHECK(parsed("# nothing\n").empty());
+}
+
+TEST_CASE("settings have their groups, and keep the order of their lines") {
+  CHECK(parsed("z = 1\n\ny.x = 2\nw = {v = 3}\n[b.c]\n'a' = [\n4]")
+        == "f:1 z=1| f:3 y.x=2| f:4 w.v=3| f:6 b.c.a=4|");
+}
+
+TEST_CASE("an option of CAF receives its value in CAF's syntax") {
+  CHECK(for_caf("[[1_000], [], [0.1, 2.0]]") == "[[1000],[],[0.1,2.0]]");
+  CHECK(for_caf(R"(['a"b\', "[", "c\n"])") == R"(["a\"b\\","[","c\n"])");
+}
+
+TEST_CASE("a form of INI or a typing error is refused with its file and line") {
+  for (const std::string line :
+       {"name = a", "drain = 5s", "found", "found = yes", "; comment", "seed = 'a', 'b'", "x = 2",
+        "group {", "[", "[=]", "name = 'a", "name = \u201ca\u201d", "name = \u0436",
+        "k\u00e4se = 1", "name\u00a0= 1", "a = [}]"}) {
+    const auto error = parsed("x = 1\n" + line + "\n");
+    CHECK_MESSAGE((error.starts_with("f:2: ") && error.ends_with("each text and time")), error);
+  }
+  CHECK(parsed("\n[[a]]\nb = 1") == "f:2: 'a' must not be a list of tables");
+}
+
+TEST_CASE("a key with very many groups is refused, but a long list is not") {
+  std::string key, list;
+  for (int i = 0; i < 2'000; ++i) {
+    key += "a.";
+    list += "'a.b',";
+  }
+  CHECK(parsed('\n' + key + "a = 1") == "f:2: a key or a value has too many dots");
+  CHECK(toml_settings("a = [" + list + ']', "f"));
+}
+
+} // namespace toml_settings_test
