@@ -35,7 +35,7 @@
 namespace understudy {
 
 namespace detail {
-template <class... Kinds> using hosting = kind_hosting<(sizeof...(Kinds) > 0), Kinds...>;
+template <class... Kinds> using hosting = kind_hosting<(unpacked<Kinds...>::size > 0), Kinds...>;
 } // namespace detail
 
 /// A node that is ready. It is valid during the function that `run_service` calls with it.
@@ -185,11 +185,11 @@ namespace detail {
 
 template <class... Kinds> struct actors_service {
   using machine = typename hosting<Kinds...>::machine;
-  using kinds = type_list<Kinds...>;
+  using kinds = unpacked<Kinds...>;
 };
 template <combined_machine M, class... Kinds> struct actors_service<M, Kinds...> {
   using machine = M;
-  using kinds = type_list<Kinds...>;
+  using kinds = unpacked<Kinds...>;
 };
 
 template <class M, class... Kinds, class... Shared>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/developing/named-actors.md for requests, periodic timers and fan-outs.
+// The code of docs/developing/named-actors.md for requests, lists of kinds, timers and fan-outs.
 
 #include <understudy/named.hpp>
+#include <understudy/service.hpp>
 
 #include <algorithm>
 #include <string>
@@ -21,6 +22,8 @@ struct account {
     int cents = 0;
   };
   using messages = understudy::commands<withdraw, deposit>;
+  void handle(withdraw what) { cents -= what.cents; }
+  void handle(deposit what) { cents += what.cents; }
   int cents = 0;
 };
 
@@ -94,3 +97,13 @@ struct fleet {
 };
 
 } // namespace asking_page
+
+using namespace asking_page;
+
+using bank_kinds = understudy::kind_list<account, transfer>;
+
+UNDERSTUDY_MESSAGES_OF(bank_messages, structures::mailboxes, bank_kinds)
+
+int main(int argc, char** argv) {
+  return understudy::run_actors<bank_kinds>(argc, argv);
+}

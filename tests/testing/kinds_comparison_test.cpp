@@ -112,6 +112,14 @@ TEST_CASE_FIXTURE(released, "kinds are recorded once, in the file of the state m
   CHECK(check<first>(deposit{2}) == doctest::Contains("the encoding was `0x0001000000`"));
 }
 
+TEST_CASE_FIXTURE(released, "a kind_list is checked like its kinds") {
+  CHECK(check<kind_list<first>>(deposit{1}) == "unchanged");
+  CHECK(check<kind_list<first>>(bank<>{}, deposit{2}) == check<first>(deposit{2}));
+  CHECK(check<kind_list<first>, branch>() == "wrote");
+  CHECK(check<first, branch>() == "unchanged");
+  CHECK(check<kind_list<>>() == doctest::Contains("version-1.txt records kinds"));
+}
+
 TEST_CASE_FIXTURE(released, "swapped, removed and unmarked messages are reported") {
   CHECK(check<account<1, withdraw, deposit>>()
         == doctest::Contains("version-1.txt:7: kinds 1: message 1 of account: the layout was "

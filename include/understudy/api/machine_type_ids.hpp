@@ -9,9 +9,9 @@
 /// \endcode
 ///
 /// `name` is a unique identifier. Each further argument is a state machine, a structure, a kind of
-/// named actors, or a single type. A combined machine stands for its members too. Types that
-/// already have an id keep it. So lines that share a type must have the same order in all files.
-/// Put the line in the global namespace.
+/// named actors, a `kind_list`, or a single type. A combined machine stands for its members too.
+/// Types that already have an id keep it. So lines that share a type must have the same order in
+/// all files. Put the line in the global namespace.
 ///
 /// The line precedes the uses of a state machine or a kind. So it also explains a mistake in one,
 /// before the compiler lists the consequences.
@@ -73,7 +73,12 @@ template <class T> constexpr bool explain_argument() {
   return true;
 }
 
-template <class... Ts> inline constexpr bool are_valid_arguments = (explain_argument<Ts>() && ...);
+template <class... Ts> constexpr bool explain_arguments(type_list<Ts...>) {
+  return (explain_argument<Ts>() && ...);
+}
+
+template <class... Ts>
+inline constexpr bool are_valid_arguments = explain_arguments(unpacked<Ts...>{});
 
 #if UNDERSTUDY_CAF_1
 
@@ -91,6 +96,10 @@ template <class T> constexpr auto messages_of() {
       }(typename T::client_messages{});
     else
       return own;
+  } else if constexpr (!std::is_same_v<unpacked<T>, type_list<T>>) {
+    return []<class... Kinds>(type_list<Kinds...>) {
+      return joined_messages(messages_of<Kinds>()...);
+    }(unpacked<T>{});
   } else if constexpr (requires { T::kind_name; }) {
     return with_replies(typename T::messages{}) + message_list<T>{}
            + with_replies(typename queries_of<T>::type{});
@@ -171,7 +180,7 @@ template <class Kind> inline constexpr bool is_known_kind = true;
   static_assert(::understudy::detail::are_valid_arguments<__VA_ARGS__>);                           \
   namespace understudy_messages {                                                                  \
   template <class T>                                                                               \
-    requires is_one_of<T, __VA_ARGS__>                                                             \
+    requires(::understudy::is_listed<T, ::understudy::detail::unpacked<__VA_ARGS__>>)              \
   std::true_type listed(type_tag<T>);                                                              \
   }
 

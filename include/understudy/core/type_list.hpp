@@ -14,7 +14,21 @@ template <class... Ts> struct type_list {
   static constexpr std::size_t size = sizeof...(Ts);
 };
 
+/// The kinds of named actors of a service. It stands for them in `UNDERSTUDY_MESSAGES_OF`,
+/// `run_actors`, `describe`, `service::host`, `hosted_kinds` and `check_compatibility`.
+template <class... Kinds> struct kind_list {};
+
 namespace detail {
+
+template <class Done, class... Rest> struct unpacking : std::type_identity<Done> {};
+template <class... Done, class T, class... Rest>
+struct unpacking<type_list<Done...>, T, Rest...> : unpacking<type_list<Done..., T>, Rest...> {};
+template <class... Done, class... Kinds, class... Rest>
+struct unpacking<type_list<Done...>, kind_list<Kinds...>, Rest...>
+    : unpacking<type_list<Done...>, Kinds..., Rest...> {};
+
+/// The `type_list` of `Ts`, with the kinds of each `kind_list` in its place.
+template <class... Ts> using unpacked = typename unpacking<type_list<>, Ts...>::type;
 
 /// It has no fold expression, which clang limits to 256 types.
 template <class T, class... Ts> consteval std::size_t position_of(type_list<Ts...>) {

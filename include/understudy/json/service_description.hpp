@@ -12,6 +12,7 @@
 
 #include <understudy/core/command_part.hpp>
 #include <understudy/core/letter_port.hpp>
+#include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/machine_check.hpp>
 #include <understudy/wire/describe.hpp>
@@ -188,11 +189,13 @@ struct service_description {
 /// named actors, for `admin_options::api`.
 template <state_machine M, class... Kinds>
 [[nodiscard]] service_description describe(json_form = {}) {
-  static_assert((requires { Kinds::kind_name; } && ...),
-                "describe takes the state machine, and then only kinds of named actors");
-  return {&typeid(M), detail::member_rows<M, true>, detail::kind_rows<Kinds...>,
-          detail::letter_port_for<M, (sizeof...(Kinds) > 0)>,
-          detail::kind_checker_for<M, (sizeof...(Kinds) > 0)>};
+  return []<class... All>(type_list<All...>) -> service_description {
+    static_assert((requires { All::kind_name; } && ...),
+                  "describe takes the state machine, and then only kinds of named actors");
+    return {&typeid(M), detail::member_rows<M, true>, detail::kind_rows<All...>,
+            detail::letter_port_for<M, (sizeof...(All) > 0)>,
+            detail::kind_checker_for<M, (sizeof...(All) > 0)>};
+  }(detail::unpacked<Kinds...>{});
 }
 
 namespace detail {

@@ -15,6 +15,7 @@
 /// \endcode
 
 #include <understudy/core/letter_port.hpp>
+#include <understudy/core/type_list.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/named/named_self.hpp>
 
@@ -133,6 +134,17 @@ template <actor_kind K, class... Shared>
   }
 }
 
+/// Returns `kind<K>` for each kind, for the bench or `spawn_host`. All kinds refer to the same
+/// `shared` objects, which must outlive the host.
+template <class... Kinds, class... Shared>
+[[nodiscard]] std::vector<hosted_kind> hosted_kinds(Shared&... shared) {
+  const auto with_shared
+      = [&]<class K>(type_list<K>) { return structures::kind<K>(std::ref(shared)...); };
+  return [&]<class... All>(type_list<All...>) {
+    return std::vector<hosted_kind>{with_shared(type_list<All>{})...};
+  }(understudy::detail::unpacked<Kinds...>{});
+}
+
 } // namespace understudy::structures
 
 /// Implements `service::host`.
@@ -142,9 +154,7 @@ template <class... Kinds> struct understudy::detail::kind_hosting<true, Kinds...
 
   template <class M, class... Shared>
   [[nodiscard]] static auto spawn(const node<M>& on, const options& how, Shared&... shared) {
-    const auto with_shared
-        = [&]<class K>(type_list<K>) { return structures::kind<K>(std::ref(shared)...); };
-    std::vector kinds{with_shared(type_list<Kinds>{})...};
+    auto kinds = structures::hosted_kinds<Kinds...>(shared...);
     auto& system = on.body().system;
     if constexpr (combined_machine<M>)
       return structures::spawn_host(

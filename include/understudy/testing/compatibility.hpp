@@ -18,6 +18,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/seam.hpp>
+#include <understudy/core/type_list.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/replica/thrown_by.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
@@ -266,6 +267,16 @@ template <state_machine M, structures::actor_kind Kind, structures::actor_kind..
 [[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
                                                           const Samples&... samples) {
   return check_compatibility<M, Kind, Kinds...>(directory, M{}, samples...);
+}
+
+/// Calls `check_compatibility` with the kinds of each `kind_list` in its place.
+template <state_machine M, class... Kinds, class... Arguments>
+  requires(!std::same_as<understudy::detail::unpacked<Kinds...>, type_list<Kinds...>>)
+[[nodiscard]] expected<compatibility> check_compatibility(const std::filesystem::path& directory,
+                                                          const Arguments&... arguments) {
+  return [&]<class... All>(type_list<All...>) {
+    return check_compatibility<M, All...>(directory, arguments...);
+  }(understudy::detail::unpacked<Kinds...>{});
 }
 
 } // namespace understudy::testing
