@@ -48,6 +48,7 @@ namespace understudy::web {
 
 [[nodiscard]] inline body_types admin_types() {
   const std::string error = openapi::error_fields;
+  const std::string state = "state?:any state_bytes?:base64 digest:string";
   std::string settings;
   for (const auto& row : setting_table)
     settings += std::string{row.name} + "?:integer ";
@@ -69,6 +70,9 @@ namespace understudy::web {
                    "zones?:ZoneSurvival"},
       {"ForecastStep", "reason:string voters:[MemberName] detail:string"},
       {"Safety", "member:MemberName safe:boolean why?:string zones?:ZoneSurvival"},
+      {"StatePage", "items:[ActorState] has_more:boolean"},
+      {"ActorState", "name?:string name_base64?:base64 " + state},
+      {"OldState", "is_set:boolean " + state},
   });
 }
 

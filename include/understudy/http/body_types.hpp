@@ -47,6 +47,8 @@ using json = nlohmann::ordered_json;
     return {{"type", type}, {"format", "double"}};
   if (type == "any")
     return json::object();
+  if (type == "object") // without this, generators make a type that allows no field
+    return {{"type", type}, {"additionalProperties", true}};
   if (type == "base64")
     return {{"type", "string"}, {"format", "byte"}};
   if (type.find('|') == type.npos)
