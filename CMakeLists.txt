@@ -49,7 +49,7 @@ find_package(UnderstudyXxhash REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
 if(UNDERSTUDY_CAF)
   find_package(UnderstudyCAF REQUIRED)
-  find_package(tomlplusplus 3.3 REQUIRED)
+  find_package(toml11 REQUIRED)
 endif()
 
 # --- Targets ----------------------------------------------------------------------------------
@@ -70,8 +70,7 @@ if(UNDERSTUDY_CAF)
   add_library(understudy::understudy ALIAS understudy)
   list(TRANSFORM understudy_caf_headers PREPEND include/ OUTPUT_VARIABLE files)
   target_sources(understudy INTERFACE FILE_SET HEADERS BASE_DIRS include FILES ${files})
-  target_link_libraries(understudy INTERFACE
-    understudy::pure understudy::caf tomlplusplus::tomlplusplus)
+  target_link_libraries(understudy INTERFACE understudy::pure understudy::caf toml11::toml11)
 endif()
 
 include(UnderstudyCompiled)

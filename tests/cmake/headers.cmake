@@ -71,7 +71,7 @@ if(UNDERSTUDY_CAF)
     ${caf_flags} -DUNDERSTUDY_COMPILED "-I${PROJECT_SOURCE_DIR}/include"
     "${PROJECT_SOURCE_DIR}/include/understudy/service.hpp")
   set_tests_properties(headers.light_service PROPERTIES
-    FAIL_REGULAR_EXPRESSION "/boost/;/nlohmann/;/toml[+][+]/")
+    FAIL_REGULAR_EXPRESSION "/boost/;/nlohmann/;/toml[.]hpp")
 
   # The names of unused structures would collide with a program's own names.
   understudy_test(headers.service_without_structures "${CMAKE_CXX_COMPILER}" -std=c++23

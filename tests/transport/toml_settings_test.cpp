@@ -61,13 +61,15 @@ TEST_CASE("a form of INI or a typing error is refused with its file and line") {
   CHECK(parsed("\n[[a]]\nb = 1") == "f:2: 'a' must not be a list of tables");
 }
 
-TEST_CASE("a key with very many groups is refused, but a long list is not") {
+TEST_CASE("a key with very many groups or brackets is refused, but a long list is not") {
   std::string key, list;
   for (int i = 0; i < 2'000; ++i) {
     key += "a.";
     list += "'a.b',";
   }
-  CHECK(parsed('\n' + key + "a = 1") == "f:2: a key or a value has too many dots");
+  CHECK(parsed('\n' + key + "a = 1").starts_with("f:2: a file may have 500"));
+  CHECK(parsed("a = " + std::string(100'000, '[')).starts_with("f:1: a file may have 500"));
+  CHECK(toml_settings("a = " + std::string(499, '[') + std::string(499, ']'), "f"));
   CHECK(toml_settings("a = [" + list + ']', "f"));
 }
 

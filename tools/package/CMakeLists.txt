@@ -46,7 +46,7 @@ set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_UNSPECIFIED_DESCRIPTION
   "The headers and static libraries to replicate a state machine in C++23.")
 string(JOIN ", " CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS libcaf-dev libcereal-dev libexpected-dev
-  libssl-dev libtomlplusplus-dev libxxhash-dev nlohmann-json3-dev)
+  libssl-dev libtoml11-dev libxxhash-dev nlohmann-json3-dev)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_RECOMMENDS libboost-dev) # for the component service
 
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_NAME understudy)

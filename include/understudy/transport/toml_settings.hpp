@@ -2,65 +2,88 @@
 #pragma once
 
 /// \file
-/// Reads the file of `--config` with toml++. Only the engine includes this header.
+/// Reads the file of `--config` with toml11. Only the engine includes this header.
 
 #include <understudy/options/config_parser.hpp>
 #include <understudy/options/option_values.hpp>
 
-#include <toml++/toml.h>
+#include <toml.hpp>
 
+#include <iomanip>
 #include <map>
 #include <sstream>
 
 namespace understudy::detail {
 
 /// Appends a value or a list to a setting. Returns false for a list that contains a table.
-[[nodiscard]] inline bool add_toml_value(const toml::node& value, config_setting& to) {
-  if (const auto* list = value.as_array()) {
+[[nodiscard]] inline bool add_toml_value(const toml::value& value, config_setting& to) {
+  if (value.is_array()) {
     to.raw += '[';
-    for (const auto& item : *list)
+    for (const auto& item : value.as_array())
       if (to.raw += to.raw.ends_with('[') ? "" : ","; !add_toml_value(item, to))
         return false;
     to.raw += ']';
     return true;
   }
   std::ostringstream out;
-  out << toml::toml_formatter{value, toml::format_flags::allow_unicode_strings};
-  auto text = out.str();
-  if (const auto* real = value.as_floating_point(); real && **real != std::floor(**real))
-    text = real_as_option(**real); // toml++ writes 0.1 with 17 digits
-  to.raw += text;
-  to.values->push_back(value.is_string() ? value.as_string()->get() : text);
+  out.imbue(std::locale::classic());
+  if (value.is_string())
+    out << std::quoted(toml::get<std::string>(value));
+  else if (value.is_floating())
+    out << real_as_option(value.as_floating())
+        << (value.as_floating() == std::floor(value.as_floating()) ? ".0" : "");
+  else if (value.is_integer())
+    out << value.as_integer();
+  else
+    out << toml::format(value);
+  for (const char c : out.str())
+    to.raw += c == '\n' ? "\\n" : std::string{c};
+  to.values->push_back(value.is_string() ? toml::get<std::string>(value) : out.str());
   return !value.is_table();
 }
 
+/// Returns the line of a value or an error. Debian 12 has toml11 3, and later releases have 4.
+[[nodiscard]] std::size_t toml_line(const auto& of) {
+  if constexpr (requires { of.errors(); })
+    return of.errors().at(0).locations().at(0).first.first_line_number();
+  else if constexpr (requires { of.location().line(); })
+    return of.location().line();
+  else
+    return of.location().first_line_number();
+}
+
 /// Returns the settings in the order of their lines. An error begins with FILE:LINE.
-[[nodiscard]] inline expected<std::vector<config_setting>> toml_settings(std::string_view text,
+[[nodiscard]] inline expected<std::vector<config_setting>> toml_settings(const std::string& text,
                                                                          const std::string& path) {
   const auto place = [&](std::size_t line) { return path + ':' + std::to_string(line); };
-  constexpr std::size_t dots_max = 1'000; // a key with far more overflows the stack of toml++
-  for (std::size_t line = 1, dots = 0; const char c : text) {
+  constexpr std::size_t marks_max = 500; // far more overflow the stack of toml11, or take minutes
+  for (std::size_t line = 1, dots = 0, marks = 0; const char c : text) {
     line += c == '\n' ? 1 : 0;
-    if (dots = c == '\n' || c == ',' ? 0 : dots + (c == '.' ? 1 : 0); dots > dots_max)
-      return fail(errc::invalid_option, place(line) + ": a key or a value has too many dots");
+    dots = c == '\n' || c == ',' ? 0 : dots + (c == '.' ? 1 : 0);
+    if (marks += c == '=' || c == '[' || c == '{' ? 1 : 0; std::max(dots, marks) > marks_max)
+      return fail(errc::invalid_option,
+                  place(line) + ": a file may have 500 of = [ {, and a key or a value 500 dots");
   }
-  toml::table file;
+  toml::value file;
   try {
-    file = toml::parse(text);
-  } catch (const toml::parse_error& why) {
-    return fail(errc::invalid_option, place(why.source().begin.line) + ": " + why.what()
+    std::istringstream in{text};
+    file = toml::parse(in, path);
+  } catch (const toml::syntax_error& why) {
+    std::string_view reason = why.what();
+    return fail(errc::invalid_option, place(toml_line(why)) + ": " + in_quotes(take_line(reason))
                                           + "; write TOML, with quotes around each text and time");
   }
   std::multimap<std::size_t, config_setting> by_line;
-  for (std::vector<std::pair<std::string, const toml::table*>> open{{"", &file}}; !open.empty();) {
+  for (std::vector<std::pair<std::string, const toml::value*>> open{{"", &file}}; !open.empty();) {
     const auto [group, table] = std::move(open.back());
     open.pop_back();
-    for (const auto& [name, value] : *table) {
-      config_setting one{group + std::string{name.str()}, texts{}, place(name.source().begin.line)};
+    for (const auto& [name, value] : table->as_table()) {
+      const auto line = toml_line(value);
+      config_setting one{group + name, texts{}, place(line)};
       if (value.is_table())
-        open.emplace_back(one.key + '.', value.as_table());
+        open.emplace_back(one.key + '.', &value);
       else if (add_toml_value(value, one))
-        by_line.emplace(name.source().begin.line, std::move(one));
+        by_line.emplace(line, std::move(one));
       else
         return fail(errc::invalid_option,
                     one.place + ": " + in_quotes(one.key) + " must not be a list of tables");
