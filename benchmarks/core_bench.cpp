@@ -45,7 +45,7 @@ public:
                      {{3}, {2}, {}, share(no_op{})},
                      {{4}, {2}, {}, share(no_op{})}};
     for (const auto id : all.voters)
-      cores_.emplace_back(id, core_options{}, id.value, found);
+      cores_.emplace_back(id, core_inputs{}, id.value, found);
     for (int tries = 0; tries < 100 && !leader().leads(); ++tries) {
       now_ += 100ms;
       cores_[0].wake(now_, out_[0]);

@@ -15,7 +15,7 @@ constexpr member_id a{1}, b{2};
 constexpr instant start{100s};
 
 struct fixture {
-  call_options options = {};
+  call_inputs options = {};
   call_tracker it{options, 300ms, 7};
   instant now = start;
 
@@ -190,7 +190,7 @@ TEST_CASE("the number of a call that was given up is passed, so that its late co
 }
 
 TEST_CASE("beyond its limits the tracker reports overload and a time to retry") {
-  fixture d{.options = {.calls_max = 2, .bytes_max = 500}};
+  fixture d{.options = {{.calls_max = 2, .bytes_max = 500}, {}}};
   SUBCASE("calls") {
     for (std::uint64_t i = 1; i <= 3; ++i)
       d.own(i);
@@ -210,7 +210,7 @@ TEST_CASE("beyond its limits the tracker reports overload and a time to retry") 
 }
 
 TEST_CASE("with no session and nobody to send to, what waits does not grow beyond what is open") {
-  fixture d{.options = {.calls_max = 10}};
+  fixture d{.options = {{.calls_max = 10}, {}}};
   for (int round = 0; round < 100; ++round) {
     for (std::uint64_t i = 0; i < 10; ++i)
       d.own(i, 5ms);
@@ -444,7 +444,8 @@ TEST_CASE("the leader does not count the refusal of a call that another node for
 }
 
 TEST_CASE("a call beyond the caller's own limits fails at once, and takes no number") {
-  for (const auto& limits : {call_options{.bytes_max = 1'000}, {.body_bytes_max = 1'000}}) {
+  for (const auto& limits :
+       {call_inputs{{.bytes_max = 1'000}, {}}, {{}, {.body_bytes_max = 1'000}}}) {
     fixture d{.options = limits};
     d.it.window().opened({40});
     const bytes large{std::string(990, 'x')};

@@ -147,7 +147,7 @@ public:
     commit_ = log_.size();
     committed_ = {{commit_}, configuration_with(members_, ids)};
     for (const auto id : ids)
-      add(id, std::make_unique<forwarder>(id, forwarder_options{}, random_source{random_.next()}));
+      add(id, std::make_unique<forwarder>(id, forwarder_inputs{}, random_source{random_.next()}));
     for (std::uint64_t i = 0; i < clients; ++i)
       add({100 + i}, std::make_unique<client>(client_options{.spread = true}, ids,
                                               random_source{random_.next()}));

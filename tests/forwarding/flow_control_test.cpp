@@ -15,7 +15,7 @@ command large() {
 }
 
 struct leader : forwarder_fixture {
-  explicit leader(forwarder_options chosen = {}) : forwarder_fixture{std::move(chosen)} { leads(); }
+  explicit leader(forwarder_inputs chosen = {}) : forwarder_fixture{std::move(chosen)} { leads(); }
 
   /// Appends the open proposal from `index` on, and returns its commands.
   std::vector<command> append(std::uint64_t index) {
@@ -67,7 +67,7 @@ TEST_CASE("a command with another session, number or body is not a copy") {
 }
 
 TEST_CASE("C4: a full or draining leader gives a copy no certain refusal") {
-  leader d{{.calls = {.calls_max = 1}}};
+  leader d{{{.calls = {.calls_max = 1}}}};
   d.forward(a, 1, portable(40, 1));
   d.append(10);
   d.forward(b, 1, portable(40, 1));
@@ -102,7 +102,7 @@ TEST_CASE("the entry of an expired command keeps its space until it is applied")
 }
 
 TEST_CASE("another sender and a lease pass a burst that has filled bytes_max") {
-  leader d{{.calls = {.bytes_max = 8 * weight_of(large())}}};
+  leader d{{{.calls = {.bytes_max = 8 * weight_of(large())}}}};
   for (std::uint64_t id = 1; id <= 9; ++id)
     d.call(id, large());
   CHECK(code_of(d.answer_to(9)) == errc::overloaded);
@@ -116,7 +116,7 @@ TEST_CASE("another sender and a lease pass a burst that has filled bytes_max") {
 }
 
 TEST_CASE("C4: a command that could not finish in time is refused before it is sent") {
-  forwarder_fixture d{{.calls = {.queue_bytes_max = 1}}}; // one command at a time
+  forwarder_fixture d{{{}, {.queue_bytes_max = 1}}}; // one command at a time
   d.follows(a);
   for (std::uint64_t id = 1; id <= 3; ++id)
     d.call(id, command{}, 550ms);
@@ -129,7 +129,7 @@ TEST_CASE("C4: a command that could not finish in time is refused before it is s
 }
 
 TEST_CASE("a peer continues after its attempt has ended in the leader's line") {
-  leader d{{.calls = {.queue_bytes_max = 1}}}; // one command at a time
+  leader d{{{}, {.queue_bytes_max = 1}}}; // one command at a time
   d.call(1, large());
   d.append(10);
   d.call(2, large());
@@ -168,7 +168,7 @@ TEST_CASE("the time of an attempt follows the replies") {
 }
 
 TEST_CASE("a sender keeps its commands within the queue of its connection") {
-  forwarder_fixture d{{.calls = {.queue_bytes_max = 4'000}}};
+  forwarder_fixture d{{{}, {.queue_bytes_max = 4'000}}};
   d.follows(a);
   for (std::uint64_t id = 1; id <= 10; ++id)
     d.call(id, command{.body = bytes{std::string(1'000, 'x')}});

@@ -28,7 +28,7 @@ inline placed_configuration placed(std::uint64_t index, std::vector<member> memb
 
 /// A forwarder for which the test plays the peers and the node's other components.
 struct forwarder_fixture {
-  forwarder_options options = {};
+  forwarder_inputs options = {};
   node_life life = node_life::first;
   settings rules = {};
   forwarder it{self, options, random_source{1}, life};

@@ -78,7 +78,9 @@ TEST_CASE("T6: a member's own session is nobody else's, though everybody can nam
 }
 
 TEST_CASE("a result from the leader proves for a while that the node's requests reach it") {
-  fixture s{.options = {.proof_time = 1'200ms}};
+  forwarder_inputs inputs;
+  inputs.proof_time = 1'200ms;
+  fixture s{.options = inputs};
   s.follows(a);
   s.answer_from(b, {1}, reply{});
   s.answer_from(a, {1}, fail(errc::not_leader));
@@ -310,7 +312,7 @@ TEST_CASE("the forwarder asks to be woken for what is due next") {
 }
 
 TEST_CASE("commands wait until the node has entered, within their limit") {
-  fixture s{.options = {.calls = {.calls_max = 2}}};
+  fixture s{.options = {{.calls = {.calls_max = 2}}}};
   s.view({.term = {3}, .leader = a, .committed = placed(3, {})});
   for (std::uint64_t i = 1; i <= 2; ++i)
     s.call(i, command{});
@@ -519,7 +521,7 @@ TEST_CASE("more commands than the session's window are overloaded before they ar
 }
 
 TEST_CASE("with wait_for_window, commands beyond the session's window wait in their order") {
-  fixture s{.options = {.calls = {.calls_max = 5}, .wait_for_window = true},
+  fixture s{.options = {{.calls = {.calls_max = 5}, .wait_for_window = true}},
             .rules = {.session_window = 1}};
   s.follows(a);
   s.call(1, command{.body = bytes{"first"}});
@@ -543,7 +545,7 @@ TEST_CASE("with wait_for_window, commands beyond the session's window wait in th
 }
 
 TEST_CASE("commands that wait for the window leave space for other calls") {
-  fixture s{.options = {.calls = {.bytes_max = 4'000}, .wait_for_window = true},
+  fixture s{.options = {{.calls = {.bytes_max = 4'000}, .wait_for_window = true}},
             .rules = {.session_window = 1}};
   s.follows(a);
   for (std::uint64_t i = 1; i <= 4; ++i)
@@ -568,9 +570,9 @@ TEST_CASE("a command that is too large is refused before it is proposed or sent"
 }
 
 TEST_CASE("U4: a leader refuses what came with a newer version than is used, once it knows") {
-  fixture s{.options = {.since_of = [](const bytes& body, std::uint32_t) {
-              return body == bytes{"new"} ? 2u : 1u;
-            }}};
+  forwarder_inputs inputs;
+  inputs.since_of = [](const bytes& body, std::uint32_t) { return body == bytes{"new"} ? 2u : 1u; };
+  fixture s{.options = inputs};
   const auto leads = [&](std::uint64_t term, std::uint32_t version, bool term_committed) {
     auto used = placed(5 + version, {{.id = self, .entered = {4}}});
     auto content = *used.content;

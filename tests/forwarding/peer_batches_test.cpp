@@ -15,7 +15,7 @@ constexpr member_id a{1}, b{2};
 
 TEST_CASE("the items for one peer leave as one message with their common fields") {
   outbox out;
-  peer_batches<requests> batches{call_options{}, requests{.forwarded = true, .batch = {}}};
+  peer_batches<requests> batches{call_inputs{}, requests{.forwarded = true, .batch = {}}};
   for (std::uint64_t i = 1; i <= 3; ++i) {
     batches.add(a, request{.id = {i}}, 1, out);
     batches.add(b, request{.id = {i + 10}}, 1, out);
@@ -36,7 +36,7 @@ TEST_CASE("the items for one peer leave as one message with their common fields"
 
 TEST_CASE("a message has a limit in requests and in bytes") {
   outbox out;
-  peer_batches<answers> batches{call_options{.batch_max = 3, .batch_bytes_max = 100}};
+  peer_batches<answers> batches{call_inputs{{.batch_max = 3, .batch_bytes_max = 100}, {}}};
   SUBCASE("requests") {
     for (std::uint64_t i = 1; i <= 7; ++i)
       batches.add(a, answer{.id = {i}}, 1, out);

@@ -185,7 +185,7 @@ TEST_CASE("an outcome that stays unknown is counted as that") {
 }
 
 TEST_CASE("S6: a call accepted without a leader outlasts its default deadline") {
-  fixture s{{.options = {.accept_offline = true}}};
+  fixture s{{.options = {{.accept_offline = true}}}};
   const auto& options = s.options;
   s.follows({});
   s.notice(patient(1));
@@ -221,7 +221,7 @@ TEST_CASE("S6: a call accepted without a leader outlasts its default deadline") 
 }
 
 TEST_CASE("S6: a node that is cut off takes commands offline, though it still names a leader") {
-  fixture s{{.options = {.accept_offline = true}}};
+  fixture s{{.options = {{.accept_offline = true}}}};
   s.follows(a);
   SUBCASE("the link broke") {
     s.notice(peer_lost{a});
@@ -244,7 +244,7 @@ TEST_CASE("S6: a node that is cut off takes commands offline, though it still na
 }
 
 TEST_CASE("a caller who would not wait long is no sign that the leader is gone") {
-  fixture s{{.options = {.accept_offline = true}}};
+  fixture s{{.options = {{.accept_offline = true}}}};
   s.follows(a);
   s.call(7, query{}, 20ms);
   s.forwarded(a);
@@ -263,7 +263,7 @@ TEST_CASE("the default deadline applies without accept_offline, or while there i
     s.notice(patient(1));
   }
   SUBCASE("somebody leads") {
-    s.it = forwarder{self, {.accept_offline = true}, random_source{1}};
+    s.it = forwarder{self, {{.accept_offline = true}}, random_source{1}};
     s.follows(a);
     s.notice(patient(1));
     s.follows({}, 4);
@@ -273,7 +273,7 @@ TEST_CASE("the default deadline applies without accept_offline, or while there i
 }
 
 TEST_CASE("deferred calls count towards the limit of open calls") {
-  fixture s{{.options = {.calls = {.calls_max = 2}, .accept_offline = true}}};
+  fixture s{{.options = {{.calls = {.calls_max = 2}, .accept_offline = true}}}};
   s.follows({});
   for (std::uint64_t i = 1; i <= 3; ++i)
     s.notice(patient(i));

@@ -16,7 +16,7 @@ namespace {
 /// A leader with one command in flight at a time. The body of a command is its name.
 struct jammed_leader : forwarder_fixture {
   explicit jammed_leader(std::size_t calls_max = 1'000, std::uint32_t session_window = 1'024)
-      : forwarder_fixture{.options = {.calls = {.calls_max = calls_max, .queue_bytes_max = 1}},
+      : forwarder_fixture{.options = {{.calls = {.calls_max = calls_max}}, {.queue_bytes_max = 1}},
                           .rules = {.session_window = session_window}} {
     leads();
     submit("-");
@@ -198,7 +198,7 @@ TEST_CASE("callers who hang up during their queries limit the wait of the next o
 }
 
 TEST_CASE("a peer is told to stay only while commands advance") {
-  forwarder_fixture d{{.calls = {.queue_bytes_max = 1}}};
+  forwarder_fixture d{{{}, {.queue_bytes_max = 1}}};
   d.follows(a);
   d.call(1, command{});
   d.call(2, command{});

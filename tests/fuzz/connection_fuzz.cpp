@@ -27,9 +27,9 @@ hello node(std::uint64_t id) {
   return made;
 }
 
-const connection_options& options(bool keyed) {
-  static const connection_options open{.trust = {.service = "stock"}};
-  static const connection_options closed = [] {
+const connection_inputs& options(bool keyed) {
+  static const connection_inputs open{{}, {.service = "stock"}};
+  static const connection_inputs closed = [] {
     auto o = open;
     const std::vector<std::byte> key(32, std::byte{'k'});
     o.trust.key = *security::cluster_key::from(security::secret{key});

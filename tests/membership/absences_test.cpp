@@ -27,7 +27,7 @@ TEST_CASE("a leader that has paused waits anew, even if the other voters reply f
   journal notes;
   outbox out;
   monitor_context s{{1}, view, signs, instant{1h}, tickets, notes, out};
-  understudy::detail::absences watch{std::make_shared<const monitor_options>()};
+  understudy::detail::absences watch{std::make_shared<const monitor_inputs>()};
   const auto is_due_after = [&](interval time) {
     s.now += time;
     signs.refresh(view, s.now);

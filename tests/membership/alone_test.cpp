@@ -84,7 +84,7 @@ TEST_CASE("it may take over from a listener that leads, once it has caught up wi
   drill b{1};
   auto o = drill::options(1, {9});
   o.returning = own_record{b.content().cluster, b.content().members.front()};
-  lone_voter voter{std::make_shared<const monitor_options>(o)};
+  lone_voter voter{std::make_shared<const monitor_inputs>(o)};
   core_view view{.leader = {9}, .leader_commit = {20}};
   view.newest = {{5}, std::make_shared<const configuration>(b.content())};
   const auto may_lead_with = [&](log_index commit) {

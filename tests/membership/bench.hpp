@@ -32,22 +32,22 @@ public:
   std::vector<letter> sent = {}; ///< all letters, including lost letters
 
   /// Options of node `id`, which knows `seeds`.
-  [[nodiscard]] static monitor_options options(std::uint64_t id,
-                                               std::initializer_list<std::uint64_t> seeds = {}) {
-    monitor_options o;
+  [[nodiscard]] static monitor_inputs options(std::uint64_t id,
+                                              std::initializer_list<std::uint64_t> seeds = {}) {
+    monitor_inputs o;
     o.self = {.id = {id}, .address = "host" + std::to_string(id), .start = 100 + id};
     o.contacts = ids(seeds);
     return o;
   }
 
-  [[nodiscard]] static monitor_options founder(std::uint64_t id, std::uint32_t max_voters = 5) {
+  [[nodiscard]] static monitor_inputs founder(std::uint64_t id, std::uint32_t max_voters = 5) {
     auto o = options(id);
     o.found = true;
     o.rules = {.max_voters = max_voters, .min_voters = std::min(3u, max_voters)};
     return o;
   }
 
-  void start(const monitor_options& o) {
+  void start(const monitor_inputs& o) {
     auto& node = nodes_[o.self.id];
     node = {};
     node.it = std::make_unique<monitor>(o, random_source{random_.next()});

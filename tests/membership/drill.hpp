@@ -18,7 +18,7 @@
 namespace membership_test {
 
 /// Returns options for node `id`. Node 1 founds with three seats, and is the seed of the rest.
-[[nodiscard]] inline monitor_options named(std::uint64_t id, std::string name) {
+[[nodiscard]] inline monitor_inputs named(std::uint64_t id, std::string name) {
   auto o = id == 1 ? bench::founder(1, 3) : bench::options(id, {1});
   o.self.name = std::move(name);
   return o;

@@ -300,7 +300,7 @@ TEST_CASE("M12: a newcomer says since when it asks, and sticks to that") {
 }
 
 TEST_CASE("M12: a founder with seeds that was cut off asks as old as it is") {
-  const auto o = std::make_shared<const monitor_options>(bench::options(1, {8}));
+  const auto o = std::make_shared<const monitor_inputs>(bench::options(1, {8}));
   random_source random{1};
   outbox out;
   entering it{o};
@@ -480,7 +480,7 @@ TEST_CASE("a newcomer shows a temporary refusal as its obstacle, and asks again"
 }
 
 TEST_CASE("an admitted node believes a removal without proof only after long without a leader") {
-  const auto options = std::make_shared<const monitor_options>(bench::options(7, {1}));
+  const auto options = std::make_shared<const monitor_inputs>(bench::options(7, {1}));
   const instant now{1h};
   entering node{options};
   node.returned(options->self, {5});

@@ -88,7 +88,7 @@ TEST_CASE("the monitor seats the successor if the core does not") {
     b.run(10ms);
   }
   SUBCASE("the core waits for another successor") {
-    b.run(monitor_options{}.catch_up_limit);
+    b.run(monitor_inputs{}.catch_up_limit);
   }
   CHECK(b.voters() == ids({1, 3, 4}));
 }

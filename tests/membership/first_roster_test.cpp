@@ -21,7 +21,7 @@ struct founders {
       all.push_back({.self = {.id = {id}, .name = std::string(1, static_cast<char>('z' - id))}});
   }
 
-  [[nodiscard]] expected<first_roster_result> make(monitor_options options = {}) {
+  [[nodiscard]] expected<first_roster_result> make(monitor_inputs options = {}) {
     options.self = all.back().self; // has the smallest name
     std::vector<const founding_report*> reports;
     for (const auto& one : all)
@@ -67,7 +67,7 @@ TEST_CASE("the cluster uses the version of the state machine that all founders k
 }
 
 TEST_CASE("the founder's admission policy decides on the others") {
-  monitor_options options;
+  monitor_inputs options;
   options.admission = [](const member& who, const configuration&) {
     return admission_ruling{who.id == member_id{1} ? admission_verdict::as_listener
                                                    : admission_verdict::take_in};
@@ -124,7 +124,8 @@ TEST_CASE("Z1: the first voters are spread over the zones") {
   founders five{5};
   for (auto& one : five.all)
     one.self.zone = one.self.id.value > 2 ? "west" : one.self.name;
-  const monitor_options options{.rules = {.max_voters = 3}};
+  monitor_inputs options;
+  options.rules.max_voters = 3;
   CHECK(five.make(options)->content->voters == std::vector<member_id>{{5}, {2}, {1}});
 }
 

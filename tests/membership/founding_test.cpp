@@ -14,7 +14,7 @@ using membership_test::ids;
 
 namespace {
 
-monitor_options founder_with_seeds(std::uint64_t id, std::initializer_list<std::uint64_t> seeds) {
+monitor_inputs founder_with_seeds(std::uint64_t id, std::initializer_list<std::uint64_t> seeds) {
   auto o = bench::founder(id);
   o.contacts = ids(seeds);
   return o;

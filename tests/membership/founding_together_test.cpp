@@ -21,8 +21,8 @@ namespace {
 
 /// One founder: the component, and what its core has stored.
 struct founder {
-  founder(const monitor_options& o, std::uint64_t seed)
-      : options{std::make_shared<const monitor_options>(o)}, it{options}, entering{options},
+  founder(const monitor_inputs& o, std::uint64_t seed)
+      : options{std::make_shared<const monitor_inputs>(o)}, it{options}, entering{options},
         core{o.self.id, {}, seed}, random{seed} {}
 
   [[nodiscard]] core_view view() const {
@@ -32,7 +32,7 @@ struct founder {
             .founding = view_founding(core)};
   }
 
-  std::shared_ptr<const monitor_options> options;
+  std::shared_ptr<const monitor_inputs> options;
   founding_together it;
   understudy::entering entering;
   core_state core;
@@ -50,7 +50,7 @@ public:
   /// Starts `name`, or starts it again with an empty directory. Returns its id.
   std::uint64_t start(const std::string& name, std::uint32_t expect, std::uint64_t address = 0) {
     const member_id id{++last_id_};
-    monitor_options o;
+    monitor_inputs o;
     o.self = {.id = id, .name = name, .start = 100 + id.value};
     o.expect = expect;
     for (std::size_t i = 1; i <= names_.size(); ++i)

@@ -201,7 +201,7 @@ TEST_CASE("one seed gives one run") {
 }
 
 TEST_CASE("options that make no sense are a mistake of whoever starts the node") {
-  CHECK_THROWS_AS((monitor{monitor_options{}, random_source{1}}), invariant_broken);
+  CHECK_THROWS_AS((monitor{monitor_inputs{}, random_source{1}}), invariant_broken);
 }
 
 TEST_CASE("an evicted node reports its eviction once, and stays unchanged until it restarts") {

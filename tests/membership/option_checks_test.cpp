@@ -13,8 +13,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-monitor_options joiner() {
-  monitor_options options;
+monitor_inputs joiner() {
+  monitor_inputs options;
   options.self.id = {1};
   options.contacts = {{2}};
   return options;

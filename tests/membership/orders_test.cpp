@@ -181,7 +181,7 @@ TEST_CASE("a stranger's answer to an order counts nothing") {
 }
 
 TEST_CASE("an own order is given until it is carried out, with a pause when it comes to nothing") {
-  const auto options = std::make_shared<const monitor_options>(drill::options(2, {1}));
+  const auto options = std::make_shared<const monitor_inputs>(drill::options(2, {1}));
   const core_view view{.term = {1}, .leader = {1}};
   const signs_of_life signs;
   ticket_sequence tickets{1};

@@ -16,10 +16,12 @@ using namespace std::chrono_literals;
 namespace {
 
 reentry of_node(rejoin_rule rule, bool resumes) {
-  monitor_options options{.self = {.id = {2}}, .rejoin = rule};
+  monitor_inputs options;
+  options.self.id = {2};
+  options.rejoin = rule;
   if (resumes)
     options.returning = own_record{.self = options.self};
-  return reentry{std::make_shared<const monitor_options>(options)};
+  return reentry{std::make_shared<const monitor_inputs>(options)};
 }
 
 } // namespace

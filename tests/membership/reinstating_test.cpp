@@ -20,7 +20,7 @@ std::vector<member_id> line_of(const configuration& now) {
 }
 
 /// Returns the options for restarting node `id` from its log.
-monitor_options again(drill& b, std::uint64_t id) {
+monitor_inputs again(drill& b, std::uint64_t id) {
   auto o = drill::options(id, {1, 2});
   o.returning = own_record{b.content().cluster, *find(b.content(), {id})};
   return o;

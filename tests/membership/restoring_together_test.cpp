@@ -22,15 +22,22 @@ const backup_offer monday{{{7}, {{17}, {2}}}};
 const backup_offer tuesday{{{7}, {{25}, {2}}}};
 const backup_offer no_file{};
 
+monitor_inputs inputs_of(member self, std::optional<backup_offer> file,
+                         std::vector<member_id> seeds) {
+  monitor_inputs inputs;
+  inputs.self = std::move(self);
+  inputs.expect = 2;
+  inputs.restore = std::move(file);
+  inputs.contacts = std::move(seeds);
+  return inputs;
+}
+
 /// One of two expected nodes. The test delivers its reports.
 struct node {
   node(std::uint64_t id, std::string name, std::optional<backup_offer> file,
        std::vector<member_id> seeds = {})
-      : options{std::make_shared<const monitor_options>(
-            monitor_options{.self = {.id = {id}, .name = std::move(name)},
-                            .expect = 2,
-                            .restore = std::move(file),
-                            .contacts = std::move(seeds)})} {}
+      : options{std::make_shared<const monitor_inputs>(
+            inputs_of({.id = {id}, .name = std::move(name)}, std::move(file), std::move(seeds)))} {}
 
   /// Lets the time for one report pass.
   void step() {
@@ -50,7 +57,7 @@ struct node {
     step();
   }
 
-  std::shared_ptr<const monitor_options> options;
+  std::shared_ptr<const monitor_inputs> options;
   restoring_together it{options};
   entering newcomer{options};
   core_view view = {};

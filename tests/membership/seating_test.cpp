@@ -211,7 +211,7 @@ TEST_CASE("a new leader begins with nobody asking, and tells its core so") {
 }
 
 TEST_CASE("a seat request that arrives together with the start of the leadership is kept") {
-  const auto o = std::make_shared<const monitor_options>(bench::founder(1));
+  const auto o = std::make_shared<const monitor_inputs>(bench::founder(1));
   seat_giver giver{o};
   auto known = membership_test::group(4, {1, 2});
   known.rules.max_voters = 3;

@@ -45,7 +45,12 @@ struct leader {
 
   monitor_context context() { return {{1}, view, signs, now, tickets, notes, out}; }
 
-  monitor_options options{.election_timeout = 600ms, .encode_silence = encode};
+  monitor_inputs options = [] {
+    monitor_inputs inputs;
+    inputs.election_timeout = 600ms;
+    inputs.encode_silence = encode;
+    return inputs;
+  }();
   placed_configuration roster{
       {4}, std::make_shared<const configuration>(membership_test::group(4, {1, 2, 3}, 3))};
   core_view view{.leads = true,

@@ -43,7 +43,7 @@ struct end {
   end(std::uint64_t id, side which, std::optional<security::tls_context> tls)
       : it{{.id = {id}, .start = id, .name = "n" + std::to_string(id)},
            which,
-           {.trust = {.require_certificate = tls.has_value()}},
+           {{}, {.require_certificate = tls.has_value()}},
            std::move(tls),
            instant{}} {}
 

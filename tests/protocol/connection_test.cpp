@@ -38,7 +38,7 @@ hello node(std::uint64_t id, cluster_id cluster = {77}) {
 
 /// One side of a connection, with all its output.
 struct end {
-  explicit end(hello own, connection_options o = {}, side which = side::opener)
+  explicit end(hello own, connection_inputs o = {}, side which = side::opener)
       : it{std::move(own), which, o, instant{}} {}
 
   void receive(const std::vector<std::byte>& data, instant at = {}) {
@@ -118,9 +118,9 @@ hello fresh(std::uint64_t id) {
   return made;
 }
 
-connection_options keyed(char fill) {
+connection_inputs keyed(char fill) {
   const std::string text(32, fill);
-  connection_options o;
+  connection_inputs o;
   o.trust.key = *cluster_key::from(security::secret{std::as_bytes(std::span{text})});
   return o;
 }
@@ -130,8 +130,8 @@ struct keyed_pair {
   end a;
   end b;
   keyed_pair(char of_a, char of_b)
-      : a{fresh(1), of_a ? keyed(of_a) : connection_options{}, side::opener},
-        b{fresh(2), of_b ? keyed(of_b) : connection_options{}, side::acceptor} {
+      : a{fresh(1), of_a ? keyed(of_a) : connection_inputs{}, side::opener},
+        b{fresh(2), of_b ? keyed(of_b) : connection_inputs{}, side::acceptor} {
     exchange(a, b);
   }
 };
@@ -143,7 +143,7 @@ bool has_refused(const end& e) {
 }
 
 /// Returns the side of n2 after n1 has presented a certificate for `names`.
-end met_with_certificate(const std::vector<std::string>& names, connection_options o,
+end met_with_certificate(const std::vector<std::string>& names, connection_inputs o,
                          peer_role role = peer_role::node) {
   auto own = node(1);
   own.role = role;
@@ -380,7 +380,7 @@ TEST_CASE("T3: a peer that sends a hello but no proof in time is disconnected") 
 }
 
 TEST_CASE("T8: a node has the name of its certificate, or a certificate of the whole cluster") {
-  connection_options o;
+  connection_inputs o;
   CHECK(met_with_certificate({"n1"}, o).met);
   CHECK(met_with_certificate({"other", "N1"}, o).met);
   CHECK(has_refused(met_with_certificate({"n3"}, o)));
@@ -427,7 +427,7 @@ TEST_CASE("an operator asks and orders, and has no vote") {
 }
 
 TEST_CASE("if certificates are required, a peer without one is refused in every role") {
-  connection_options o;
+  connection_inputs o;
   o.trust.require_certificate = true;
   CHECK(met_with_certificate({"n1"}, o).met);
   for (const auto role : {peer_role::node, peer_role::client, peer_role::operator_}) {
@@ -446,7 +446,7 @@ TEST_CASE("a certificate does not replace the key, nor the key a certificate") {
   o.trust.require_certificate = true;
   for (const bool has_key : {true, false})
     for (const bool has_certificate : {true, false}) {
-      end a{fresh(1), has_key ? keyed('k') : connection_options{}};
+      end a{fresh(1), has_key ? keyed('k') : connection_inputs{}};
       end b{fresh(2), o, side::acceptor};
       if (has_certificate)
         b.it.certified({"n1"});
@@ -536,7 +536,7 @@ TEST_CASE("a peer that is disconnected during a write still receives the reason"
 }
 
 TEST_CASE("while something is being written the rest waits, up to a limit") {
-  connection_options o;
+  connection_inputs o;
   o.queue_bytes_max = 2'000;
   o.write_bytes = 500;
   end a{node(1), o};
@@ -563,7 +563,7 @@ TEST_CASE("while something is being written the rest waits, up to a limit") {
 }
 
 TEST_CASE("SEC5: a client that does not read its replies is disconnected, and a node is not") {
-  connection_options o;
+  connection_inputs o;
   o.queue_bytes_max = 2'000;
   o.unread_bytes_max = 5'000;
   auto asks = node(2);
@@ -663,7 +663,7 @@ TEST_CASE("a client that dies while it reads replies is disconnected in time") {
 }
 
 TEST_CASE("two nodes that send each other more than the connection carries keep reading") {
-  connection_options o;
+  connection_inputs o;
   o.queue_bytes_max = 2'000;
   end a{node(1), o};
   end b{node(2), o, side::acceptor};
@@ -696,15 +696,15 @@ TEST_CASE("garbage in the middle of a conversation ends it, and hurts nobody") {
 }
 
 TEST_CASE("options that make no sense are named") {
-  CHECK(complaints(connection_options{}).empty());
-  connection_options o;
+  CHECK(complaints(connection_inputs{}).empty());
+  connection_inputs o;
   o.silence_max = {};
   o.write_bytes = 0;
   CHECK(complaints(o).size() == 2);
 }
 
 TEST_CASE("a request for contact stays open if a full queue drops its ping") {
-  end a{node(1), {.queue_bytes_max = 1'000}};
+  end a{node(1), {{.queue_bytes_max = 1'000}}};
   end b{node(2), {}, side::acceptor};
   exchange(a, b);
   while (a.it.send(frame{frame_kind::pong, {}})) {
@@ -735,8 +735,8 @@ TEST_CASE("a node can ask to enter only under the name of its hello") {
 }
 
 TEST_CASE("an oversized request or reply fails its call, and the connection continues") {
-  const connection_options small{
-      .body_bytes_max = 1'000, .queue_bytes_max = 5'000, .unread_bytes_max = 5'000};
+  const connection_inputs small{
+      {.body_bytes_max = 1'000, .queue_bytes_max = 5'000, .unread_bytes_max = 5'000}};
   auto asks = node(2);
   asks.role = peer_role::client;
   end server{node(1), small};

@@ -61,7 +61,7 @@ TEST_CASE("attempts at one address wait for each other, except for unknown seeds
 TEST_CASE("a node retries on time after it skips the address of a connected peer") {
   using test_support::exchange_hall;
   exchange_hall hall{1};
-  protocol::switchboard_options options;
+  protocol::switchboard_inputs options;
   options.dialing.retry = options.dialing.retry_max = 2ms; // far below all other timers
   auto& node = hall.open(1, options);
   start_list starts; // a node reports its address with its starts

@@ -26,9 +26,9 @@ hello member_of(std::uint64_t id, std::uint64_t cluster) {
   return made;
 }
 
-switchboard_options running(const std::string& service) {
-  switchboard_options o;
-  o.connection.trust.service = service;
+switchboard_inputs running(const std::string& service) {
+  switchboard_inputs o;
+  o.trust.service = service;
   return o;
 }
 
@@ -214,7 +214,7 @@ TEST_CASE("a broken connection is reported immediately, and reopened") {
 
 TEST_CASE("a refused connection shows that the process that had replied has ended") {
   exchange_hall hall{7};
-  switchboard_options careful;
+  switchboard_inputs careful;
   careful.refused_means_ended = false;
   hall.open(1);
   hall.open(2);
@@ -285,7 +285,7 @@ TEST_CASE("T4: half-open connections are few, short-lived, and in nobody's way")
   hall.open(2);
   for (int i = 0; i < 500; ++i)
     hall.intrude(2, {});
-  CHECK(hall.at(2).switchboard.counters().open == switchboard_options{}.strangers_max);
+  CHECK(hall.at(2).switchboard.counters().open == switchboard_inputs{}.strangers_max);
   hall.send(1, exchange_hall::address_of(2), 1);
   hall.run_for(100ms);
   CHECK(hall.received(2, 1) == numbers{1});
@@ -294,12 +294,12 @@ TEST_CASE("T4: half-open connections are few, short-lived, and in nobody's way")
 }
 
 TEST_CASE("options that make no sense are named") {
-  CHECK(complaints(switchboard_options{}).empty());
-  switchboard_options wrong;
+  CHECK(complaints(switchboard_inputs{}).empty());
+  switchboard_inputs wrong;
   wrong.connection.probe_after = 0ms;
   wrong.dialing = {.retry = 0ms, .retry_max = -1ms, .rest_after = 0ms};
   wrong.connections_max = wrong.strangers_max = 0;
-  wrong.connection.trust.require_certificate = true;
+  wrong.trust.require_certificate = true;
   const auto found = complaints(wrong);
   for (const auto* text : {"probe_after", "retry ", "retry_max", "rest_after", "connections_max",
                            "strangers_max", "require_certificate"})
@@ -311,7 +311,7 @@ TEST_CASE("options that make no sense are named") {
 
 TEST_CASE("there is a limit to connections") {
   exchange_hall hall{12};
-  hall.open(1, {.connections_max = 1, .strangers_max = 2});
+  hall.open(1, {{.connections_max = 1, .strangers_max = 2}});
   for (const std::uint64_t other : {2u, 3u, 4u, 5u, 6u}) {
     hall.open(other);
     hall.send(other, exchange_hall::address_of(1));
@@ -327,10 +327,10 @@ TEST_CASE("there is a limit to connections") {
 
 TEST_CASE("clients that use all connections lock no node out, and the next client pauses") {
   exchange_hall hall{18};
-  switchboard_options options;
+  switchboard_inputs options;
   SUBCASE("with a key") {
     const std::vector<std::byte> key(32, std::byte{'k'});
-    options.connection.trust.key = *security::cluster_key::from(security::secret{key});
+    options.trust.key = *security::cluster_key::from(security::secret{key});
   }
   SUBCASE("without a key") {}
   options.connections_max = 2;
@@ -409,7 +409,7 @@ TEST_CASE("a stranger that has proved nothing tells of no cluster") {
   exchange_hall hall{18};
   auto options = running("stock");
   const std::vector<std::byte> key(32, std::byte{'k'});
-  options.connection.trust.key = *security::cluster_key::from(security::secret{key});
+  options.trust.key = *security::cluster_key::from(security::secret{key});
   hall.open(member_of(1, 5), options);
   auto stranger = member_of(9, 6);
   stranger.keyed = true;

@@ -16,10 +16,6 @@ using namespace support;
 
 namespace {
 
-core_options durable() {
-  return {.volatile_log = false};
-}
-
 /// Returns a granted pre-vote for `term`, from a voter in the previous term.
 vote_reply maybe_in(std::uint64_t term) {
   return {
@@ -194,7 +190,7 @@ TEST_CASE("a leader that was lost is not waited for in a vote, unless it answers
 }
 
 TEST_CASE("a persistent candidate that cannot win does not delay other nodes forever") {
-  group g{made_of({1, 2, 3}, {1, 2, 3}), {.campaign_step = 700ms}};
+  group g{made_of({1, 2, 3}, {1, 2, 3}), {{.campaign_step = 700ms}}};
   g.cut(2, 1);
   g.cut(3, 1); // node 1 sends, but receives nothing
   g.stand(1);
@@ -204,7 +200,7 @@ TEST_CASE("a persistent candidate that cannot win does not delay other nodes for
 }
 
 TEST_CASE("nobody is asked before term and own vote are durable (E2)") {
-  group g{made_of({1, 2, 3}, {1, 2, 3}), durable()};
+  group g{made_of({1, 2, 3}, {1, 2, 3}), with_writer()};
   g.hold([](const mail& m) {
     return m.as<request_vote>() && m.as<request_vote>()->round == round::vote;
   });
@@ -221,7 +217,7 @@ TEST_CASE("nobody is asked before term and own vote are durable (E2)") {
 }
 
 TEST_CASE("a vote is not counted before it is durable where it was given (E2)") {
-  group g{made_of({1, 2, 3}, {1, 2, 3}), durable()};
+  group g{made_of({1, 2, 3}, {1, 2, 3}), with_writer()};
   g.cut(1, 3);
   g.stall_disk(2);
   g.stand(1);
@@ -234,7 +230,7 @@ TEST_CASE("a vote is not counted before it is durable where it was given (E2)") 
 }
 
 TEST_CASE("a candidate's own vote counts when it is durable, and not before (E2)") {
-  group g{made_of({1}, {1}), durable()};
+  group g{made_of({1}, {1}), with_writer()};
   g.stall_disk(1);
   g.stand(1);
   CHECK_FALSE(g[1].leads());
@@ -244,7 +240,7 @@ TEST_CASE("a candidate's own vote counts when it is durable, and not before (E2)
 
 TEST_CASE(
     "D5: with all disks full a lost leader has a successor, and both terms' entries are kept") {
-  core_options o;
+  core_inputs o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
   g.elect(1);
@@ -273,7 +269,7 @@ TEST_CASE(
 
 TEST_CASE(
     "D5: even on a full disk, a candidate stores its own vote before it requests votes (E2)") {
-  core_options o;
+  core_inputs o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
   g.elect(1);

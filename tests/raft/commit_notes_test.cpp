@@ -13,6 +13,7 @@ namespace commit_notes_test {
 
 using namespace understudy;
 using support::entry_of;
+using support::with_writer;
 
 namespace {
 
@@ -43,7 +44,7 @@ struct bench {
     return out.notices.empty() ? std::nullopt : out.notices.front().get<store_write>().commit;
   }
 
-  core_state state{{1}, {.volatile_log = false}, 1};
+  core_state state{{1}, with_writer(), 1};
   commit_notes notes;
   instant now{std::chrono::hours{1}};
 };

@@ -20,12 +20,13 @@ using namespace understudy;
 using namespace std::chrono_literals;
 using support::entry_of;
 using support::made_of;
+using support::with_writer;
 
 namespace {
 
 /// A core's state of 100 applied entries, and a compaction that is due.
 struct bench {
-  explicit bench(core_options options = {}, std::uint64_t applied = 100) : state{{1}, options, 1} {
+  explicit bench(core_inputs options = {}, std::uint64_t applied = 100) : state{{1}, options, 1} {
     state.append(entry_of(1, 1, made_of({1}, {1})));
     while (state.log.last().index < log_index{100})
       state.append(entry_of(state.log.last().index.value + 1, 1));
@@ -117,8 +118,8 @@ struct bench {
   bool stages_at_once = true;
 };
 
-core_options often() {
-  core_options o;
+core_inputs often() {
+  core_inputs o;
   o.snapshot_after_bytes = 50 * 64;
   o.retain_entries = 10;
   return o;
@@ -204,7 +205,7 @@ TEST_CASE("a snapshot carries the configuration of exactly its index (N1)") {
 }
 
 TEST_CASE("a drafted snapshot counts only once the log on the disk has its last entry") {
-  core_options o = often();
+  core_inputs o = often();
   o.volatile_log = false;
   bench b{o};
   b.taken(UINT64_MAX, std::make_shared<support::text_file_image>("state", 2));
@@ -268,7 +269,7 @@ TEST_CASE("a large snapshot in a file causes a warning only if a member would ke
 }
 
 TEST_CASE("a snapshot that the store left out is staged again for a new request") {
-  core_options o = often();
+  core_inputs o = often();
   o.volatile_log = false;
   bench b{o};
   b.rule.order({7});
@@ -298,7 +299,7 @@ TEST_CASE("a snapshot that the store left out is staged again for a new request"
 }
 
 TEST_CASE("a snapshot that is ordered is taken however short the log, and answered once stored") {
-  core_options o = often();
+  core_inputs o = often();
   o.volatile_log = false;
   bench b{o, 40};
   outbox out;
@@ -348,7 +349,7 @@ TEST_CASE("a machine that has broken writes no snapshots, and says so") {
 }
 
 TEST_CASE("entries are discarded only after their snapshot is on disk") {
-  core_options o = often();
+  core_inputs o = often();
   o.volatile_log = false;
   bench b{o, 80};
   b.stages_at_once = false;
@@ -369,7 +370,7 @@ TEST_CASE("entries are discarded only after their snapshot is on disk") {
 }
 
 TEST_CASE("without space for a snapshot the log stays, and another one is tried before long") {
-  core_options o = often();
+  core_inputs o = often();
   o.volatile_log = false;
   bench b{o};
   b.stages_at_once = false;
@@ -401,7 +402,7 @@ TEST_CASE("without space for a snapshot the log stays, and another one is tried 
 }
 
 TEST_CASE("a snapshot request skips the pause before a retry") {
-  core_options o = often();
+  core_inputs o = often();
   o.volatile_log = false;
   bench b{o};
   b.stages_at_once = false;
@@ -414,7 +415,7 @@ TEST_CASE("a snapshot request skips the pause before a retry") {
 }
 
 TEST_CASE("a snapshot that another one overtakes on its way to the disk is let go") {
-  core_options o = often();
+  core_inputs o = often();
   o.volatile_log = false;
   bench b{o};
   b.stages_at_once = false;
@@ -479,7 +480,7 @@ TEST_CASE("a request for a snapshot outlasts the replay that puts it off") {
 }
 
 TEST_CASE("on a small disk a snapshot begins before it is due") {
-  bench b{{.volatile_log = false}};
+  bench b{with_writer()};
   outbox out;
   const auto report = [&](store_written what) {
     b.state.durable.flush({}, out);

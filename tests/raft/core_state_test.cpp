@@ -17,7 +17,7 @@ using namespace support;
 namespace {
 
 core_state returned(const recovered_state& found, std::uint64_t id = 1) {
-  core_state state{{id}, {.volatile_log = false}, 1};
+  core_state state{{id}, with_writer(), 1};
   state.recover(found);
   return state;
 }

@@ -2,6 +2,8 @@
 #include <understudy/raft/core.hpp>
 #include <understudy/raft/first_entries.hpp>
 
+#include "raft/support/entries.hpp"
+
 #include <doctest/doctest.h>
 
 #include <cstdint>
@@ -12,6 +14,7 @@
 namespace first_entries_test {
 
 using namespace understudy;
+using support::with_writer;
 
 namespace {
 
@@ -92,7 +95,7 @@ TEST_CASE("once a leader has written to the log, no founder has a vote in it") {
 }
 
 TEST_CASE("stored entries are reported once they are durable") {
-  core_state state{{2}, {.volatile_log = false}, 1};
+  core_state state{{2}, with_writer(), 1};
   CHECK(view_founding(state).stored);
   static_cast<void>(candidate_after(state, {.vote = {{1}, {1}}}));
   CHECK_FALSE(view_founding(state).stored);
@@ -108,7 +111,7 @@ TEST_CASE("a founder that crashed while it stored the first entries continues th
   for (const auto kept : {1U, 2U, 3U}) {
     recovered_state found{.vote = {{4}, {1}}, .entries = detail::first_entries(of_three(), {4})};
     found.entries.resize(kept);
-    const raft_core core{{2}, {.volatile_log = false}, 1, found};
+    const raft_core core{{2}, with_writer(), 1, found};
     CHECK(core.log().last() == log_position{{3}, {4}});
     CHECK(core.state().can_found());
     CHECK_FALSE(core.state().may_campaign());

@@ -51,7 +51,7 @@ TEST_CASE("a batch of proposals receives its position in the log") {
 }
 
 TEST_CASE("beyond its limit a leader takes no more proposals until some are committed (I15)") {
-  core_options o;
+  core_inputs o;
   o.uncommitted_bytes_max = 3 * 65;
   group g{made_of({1, 2}, {1, 2}), o};
   g.elect(1);
@@ -244,7 +244,7 @@ TEST_CASE("a leader whose machine fails hands over") {
 }
 
 TEST_CASE("D14: a leader whose disk stalls hands over, and what was proposed is committed") {
-  core_options o;
+  core_inputs o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
   g.elect(1);
@@ -264,7 +264,7 @@ TEST_CASE("D14: a leader whose disk stalls hands over, and what was proposed is 
 }
 
 TEST_CASE("D14: a leader whose disk is needed keeps its place, however long that hangs") {
-  core_options o;
+  core_inputs o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
   g.elect(1);
@@ -282,7 +282,7 @@ TEST_CASE("D14: a leader whose disk is needed keeps its place, however long that
 
 TEST_CASE(
     "D5: with all disks full a leader stays, reads continue, and what is written is refused") {
-  core_options o;
+  core_inputs o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3}, {1, 2, 3}), o};
   g.elect(1);
@@ -313,7 +313,7 @@ TEST_CASE(
 }
 
 TEST_CASE("D5: a voter whose disk is full counts for reads, and for nothing that takes space") {
-  core_options o;
+  core_inputs o;
   o.volatile_log = false;
   group g{made_of({1, 2, 3, 4}, {1, 2, 3}), o};
   g.elect(1);
@@ -538,7 +538,7 @@ TEST_CASE("a new voter must be ready when the change is made, not when it was pl
 }
 
 TEST_CASE("a claimant far behind is not caught up (M4)") {
-  core_options o;
+  core_inputs o;
   o.catch_up_gap = 5;
   o.window_entries = 1;
   o.append_entries_max = 1;

@@ -65,7 +65,7 @@ TEST_CASE("storing an entry of a newer term raises the node's term, and voids th
 }
 
 TEST_CASE("term and entry are durable together, before the puller is told") {
-  group g{made_of({1, 2}, {1}), {.volatile_log = false}};
+  group g{made_of({1, 2}, {1}), with_writer()};
   g.stall_disk(2);
   g.forget_told();
   g.tell(2, pulled_entries{{{1}, {1}}, {entry_of(2, 5)}, {2}, {5}});

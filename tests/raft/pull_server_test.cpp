@@ -26,7 +26,7 @@ const auto start = instant{} + 1h;
 
 /// Voter 1, with entries 1 to 9 in the log, of which 1 to 6 are committed.
 struct source {
-  explicit source(core_options options = {}) : state{{1}, options, 1} {
+  explicit source(core_inputs options = {}) : state{{1}, options, 1} {
     state.append(entry_of(1, 1, made_of({1, 2, 9}, {1, 2})));
     for (std::uint64_t i = 2; i <= 9; ++i)
       state.append(entry_of(i, i < 5 ? 1 : 2));
@@ -134,7 +134,7 @@ TEST_CASE("nothing is handed out to another cluster (I10)") {
 }
 
 TEST_CASE("compacted entries are served as a snapshot, from where the puller stopped") {
-  core_options options;
+  core_inputs options;
   options.snapshot_chunk_bytes = 4;
   source s{options};
   auto image = std::make_shared<snapshot>(snapshot{.at = {{6}, {2}}, .image = bytes{"0123456789"}});
@@ -160,7 +160,7 @@ TEST_CASE("compacted entries are served as a snapshot, from where the puller sto
 }
 
 TEST_CASE("an answer is no larger than either side wants") {
-  core_options options;
+  core_inputs options;
   options.append_bytes_max = 2 * 64;
   source s{options};
   auto m = source::question({{1}, {1}});
@@ -183,7 +183,7 @@ TEST_CASE("a node whose state is wrong serves entries, but no snapshot") {
 }
 
 TEST_CASE("N7: a snapshot that is half sent is sent to its end, whatever is taken meanwhile") {
-  source s{{.snapshot_chunk_bytes = 4}};
+  source s{{{.snapshot_chunk_bytes = 4}}};
   const auto take = [&](std::uint64_t through, const char* text) {
     auto image = std::make_shared<snapshot>();
     image->at = s.state.log.at({through}).position();
@@ -226,7 +226,7 @@ TEST_CASE("a newer question of a puller takes the place of the older") {
 }
 
 TEST_CASE("if too many pulls wait, only an up-to-date puller is sent elsewhere (I15)") {
-  core_options options;
+  core_inputs options;
   options.pullers_max = 2;
   source s{options};
   s.ask({{6}, {2}}, 7);
@@ -271,7 +271,7 @@ TEST_CASE("the question of a puller whose link broke is forgotten") {
 }
 
 TEST_CASE("a source sends as many replies in a row as the puller allows, up to its commit index") {
-  source s{{.append_bytes_max = 64}};
+  source s{{{.append_bytes_max = 64}}};
   s.ask({{1}, {1}});
   CHECK(s.serve()->has_more());
   CHECK_FALSE(s.serve());
@@ -302,7 +302,7 @@ TEST_CASE("a source serves entries that are only in its files, and compares thei
 }
 
 TEST_CASE("a puller may pause for long within a snapshot, and within the entries after it") {
-  source s{{.append_bytes_max = 64}};
+  source s{{{.append_bytes_max = 64}}};
   s.state.image = std::make_shared<snapshot>(snapshot{.at = {{3}, {1}}, .image = bytes{"state"}});
   s.state.log.compact_through({3});
   for (const log_position from : {log_position{}, log_position{{3}, {1}}}) {

@@ -20,8 +20,8 @@ using namespace support;
 namespace {
 
 /// Returns options for frequent snapshots that travel in small chunks and keep no older entries.
-core_options compact_often() {
-  core_options o;
+core_inputs compact_often() {
+  core_inputs o;
   o.snapshot_after_bytes = 20 * 64;
   o.retain_entries = 0;
   o.retain_bytes_max = 0;
@@ -88,7 +88,7 @@ TEST_CASE("an entry of an earlier term is committed by one of the current term o
 
 TEST_CASE(
     "a window that arrives in disorder is sent again once, not once for each of its messages") {
-  core_options one_by_one;
+  core_inputs one_by_one;
   one_by_one.append_entries_max = 1;
   group g{made_of({1, 2, 3}, {1, 2, 3}), one_by_one};
   g.elect(1);
@@ -172,7 +172,7 @@ TEST_CASE("lost messages and lost answers are made up for") {
 }
 
 TEST_CASE("an acknowledgement leaves when the entries are durable (I14)") {
-  group g{made_of({1, 2}, {1, 2}), {.volatile_log = false}};
+  group g{made_of({1, 2}, {1, 2}), with_writer()};
   g.elect(1);
   g.stall_disk(2);
   g.propose(1, "x");
@@ -185,7 +185,7 @@ TEST_CASE("an acknowledgement leaves when the entries are durable (I14)") {
 }
 
 TEST_CASE("D5: a follower whose disk is full answers, and acknowledges only what is stored (I14)") {
-  core_options o;
+  core_inputs o;
   o.volatile_log = false;
   group g{made_of({1, 2}, {1, 2}), o};
   g.elect(1);
@@ -214,7 +214,7 @@ TEST_CASE("D5: a follower whose disk is full answers, and acknowledges only what
 
 TEST_CASE("the leader counts itself when its own disk has it, and not before (R6)") {
   SUBCASE("alone") {
-    group g{made_of({1}, {1}), {.volatile_log = false}};
+    group g{made_of({1}, {1}), with_writer()};
     g.elect(1);
     g.stall_disk(1);
     g.propose(1, "x");
@@ -223,7 +223,7 @@ TEST_CASE("the leader counts itself when its own disk has it, and not before (R6
     CHECK(g.applied(1) == "x");
   }
   SUBCASE("a majority of others is enough") {
-    group g{made_of({1, 2, 3}, {1, 2, 3}), {.volatile_log = false}};
+    group g{made_of({1, 2, 3}, {1, 2, 3}), with_writer()};
     g.elect(1);
     g.stall_disk(1);
     g.propose(1, "x");
@@ -234,7 +234,7 @@ TEST_CASE("the leader counts itself when its own disk has it, and not before (R6
 }
 
 TEST_CASE("a slow disk does not vouch for entries that were written over (R3)") {
-  group g{made_of({1, 2, 3}, {1, 2, 3}), {.volatile_log = false}};
+  group g{made_of({1, 2, 3}, {1, 2, 3}), with_writer()};
   g.elect(1);
   g.part({1, 3});
   g.stall_disk(3);
@@ -613,7 +613,7 @@ TEST_CASE("C2: while the voters change, a majority of each half confirms a read"
 }
 
 TEST_CASE("a voter that has taken nothing of a snapshot is offered the newest one") {
-  group g{made_of({1, 2, 3}, {1, 2, 3}), {.retain_entries = 0, .retain_bytes_max = 0}};
+  group g{made_of({1, 2, 3}, {1, 2, 3}), {{.retain_entries = 0, .retain_bytes_max = 0}}};
   g.elect(1);
   g.hold([](const mail& m) {
     const auto* news = m.as<append_entries>();

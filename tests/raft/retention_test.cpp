@@ -21,10 +21,8 @@ namespace {
 struct bench {
   explicit bench(bool is_volatile = true)
       : state{{1},
-              {.retain_entries = 0,
-               .retain_bytes_max = 0,
-               .volatile_log = is_volatile,
-               .tail_bytes = 25 * 64},
+              with_writer({.retain_entries = 0, .retain_bytes_max = 0, .tail_bytes = 25 * 64},
+                          is_volatile),
               1} {
     for (std::uint64_t i = 1; i <= 100; ++i)
       state.append(entry_of(i, i <= 35 ? 1 : 3));

@@ -16,12 +16,16 @@ using support::made_of;
 
 namespace {
 
+core_inputs asking() {
+  core_inputs inputs;
+  inputs.asks_to_lead_alone = true;
+  return inputs;
+}
+
 /// Node 1 resumes as the only voter of its cluster.
 struct lone_node {
-  raft_core core{{1},
-                 {.asks_to_lead_alone = true},
-                 1,
-                 {.vote = {{1}, {}}, .entries = {entry_of(1, 1, made_of({1, 2}, {1}))}}};
+  raft_core core{
+      {1}, asking(), 1, {.vote = {{1}, {}}, .entries = {entry_of(1, 1, made_of({1, 2}, {1}))}}};
   instant now = instant{} + 1h;
 
   template <class Message> void take(Message m) {

@@ -22,13 +22,12 @@ constexpr std::size_t log_limit = 30'000;
 /// Three voters with small limits. Node 1 leads.
 struct cluster : group {
   explicit cluster(bool is_volatile = true)
-      : group{made_of({1, 2, 3}, {1, 2, 3}),
-              {.snapshot_after_bytes = 1'000,
-               .snapshot_chunk_bytes = 16,
-               .retain_entries = 0,
-               .retain_bytes_max = 0,
-               .volatile_log = is_volatile,
-               .log_bytes_max = log_limit}} {
+      : group{made_of({1, 2, 3}, {1, 2, 3}), with_writer({.snapshot_after_bytes = 1'000,
+                                                          .snapshot_chunk_bytes = 16,
+                                                          .retain_entries = 0,
+                                                          .retain_bytes_max = 0,
+                                                          .log_bytes_max = log_limit},
+                                                         is_volatile)} {
     elect(1);
     hold([](const mail& m) { return m.as<pull_reply>() != nullptr; });
   }

@@ -18,13 +18,16 @@ namespace {
 
 using numbers = std::vector<std::uint64_t>;
 
+core_inputs inputs_of(std::size_t turn_bytes, bool freezes) {
+  core_inputs inputs{{.snapshot_turn_bytes = turn_bytes, .snapshot_turn_limit = 5s}};
+  inputs.machine_freezes = freezes;
+  return inputs;
+}
+
 /// Three voters with a snapshot of 5 bytes each. Node 1 leads.
 struct voters : group {
   explicit voters(std::size_t turn_bytes = 5, bool freezes = false)
-      : group{made_of({1, 2, 3}, {1, 2, 3}),
-              {.snapshot_turn_bytes = turn_bytes,
-               .snapshot_turn_limit = 5s,
-               .machine_freezes = freezes}} {
+      : group{made_of({1, 2, 3}, {1, 2, 3}), inputs_of(turn_bytes, freezes)} {
     elect(1);
     propose(1, "state");
     pass_time(1s);
@@ -146,7 +149,7 @@ TEST_CASE("a leader does not make way for voters that are leaving, which would h
 }
 
 TEST_CASE("a listener gets no seat while it loads its snapshot") {
-  group g{made_of({1, 2, 3}, {1}), {.retain_entries = 0}};
+  group g{made_of({1, 2, 3}, {1}), {{.retain_entries = 0}}};
   g.elect(1);
   g.propose(1, "state");
   g.tell(1, order_snapshot{{1}});

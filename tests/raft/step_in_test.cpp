@@ -21,7 +21,7 @@ namespace {
 /// Three voters under leader 1, and listener 4 that has pulled all there is. Its claim is `voter`
 /// once node 1 is left out.
 struct cluster : group {
-  explicit cluster(const core_options& options = {})
+  explicit cluster(const core_inputs& options = {})
       : group{made_of({1, 2, 3, 4}, {1, 2, 3}), options} {
     elect(1);
     pull(4);
@@ -92,7 +92,7 @@ TEST_CASE("S5: a listener that is loading a snapshot leaves the election to the 
 }
 
 TEST_CASE("a voter with many entries to apply leads only if no other node can") {
-  cluster g{{.catch_up_gap = 1}};
+  cluster g{{{.catch_up_gap = 1}}};
   g.stall_machine(2);
   for (const auto* body : {"x", "y", "z"})
     g.propose(1, body);
@@ -460,7 +460,7 @@ TEST_CASE("E4: a listener refuses a request to campaign") {
 }
 
 TEST_CASE("E2 S5: a listener's term and vote are durable before it asks anyone") {
-  cluster g{{.volatile_log = false}};
+  cluster g{with_writer()};
   g.stall_disk(4);
   g.hold([](const mail& m) {
     const auto* asked = m.as<request_vote>();

@@ -14,6 +14,7 @@ using namespace understudy;
 using namespace std::chrono_literals;
 using support::entry_of;
 using support::made_of;
+using support::with_writer;
 
 namespace {
 
@@ -152,7 +153,7 @@ TEST_CASE("a node that left the committed roster is notified, and its term is ig
 }
 
 TEST_CASE("a vote leaves when it is durable, a refusal at once (E2)") {
-  core_state state{{3}, {.volatile_log = false}, 1};
+  core_state state{{3}, with_writer(), 1};
   ballot_box box;
   outbox out;
   CHECK(box.answer({1}, voter::ask(6), false, state, start, out) == verdict::granted);
@@ -165,7 +166,7 @@ TEST_CASE("a vote leaves when it is durable, a refusal at once (E2)") {
 }
 
 TEST_CASE("D5: with a full disk a vote leaves when the ballot is stored, before the log is (E2)") {
-  core_state state{{3}, {.volatile_log = false}, 1};
+  core_state state{{3}, with_writer(), 1};
   ballot_box box;
   outbox out;
   state.append(entry_of(1, 2));

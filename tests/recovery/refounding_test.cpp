@@ -237,7 +237,7 @@ TEST_CASE("a core that starts with it leads by itself, and knows nobody of the o
   log.note(1, "a");
   const auto made = refounded(log.left);
   for (const bool forgets : {true, false}) {
-    core_options options;
+    core_inputs options;
     options.volatile_log = forgets;
     raft_core core{founder.id, options, 1, made};
     auto now = instant{} + std::chrono::seconds{1};

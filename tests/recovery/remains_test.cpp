@@ -61,7 +61,7 @@ any_store store_at(const std::string& path) {
 TEST_CASE("a core hands out its snapshot, what follows it, and what it has heard to be committed") {
   recovered_state had{.vote = {{3}, {}}, .base = std::make_shared<snapshot>(base_at(7))};
   had.entries = {entry_of(8, 2, "x"), entry_of(9, 3, "y")};
-  core_options options;
+  core_inputs options;
   options.volatile_log = true;
   raft_core core{{2}, options, 1, had};
   outbox out;

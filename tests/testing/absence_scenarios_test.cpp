@@ -25,7 +25,7 @@ namespace {
 simulation_options durable(settings rules = {.max_voters = 3}, double crash_noticed = 1) {
   simulation_options o{.rules = rules, .durable = 1, .crash_noticed = crash_noticed};
   o.links.in_order = true;
-  o.membership.election_timeout = o.core.election_timeout_max;
+  o.election_timeout = o.core.election_timeout_max;
   return o;
 }
 

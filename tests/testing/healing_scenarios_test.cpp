@@ -22,9 +22,10 @@ namespace {
 /// Durable nodes with three seats, which probe their leader and enter again.
 simulation_options healing() {
   return {.rules = {.max_voters = 3, .evict_after_ms = 2'000},
-          .membership = {.election_timeout = 600ms, .rejoin = rejoin_rule::always},
           .links = {.in_order = true},
-          .durable = 1};
+          .durable = 1,
+          .election_timeout = 600ms,
+          .rejoin = rejoin_rule::always};
 }
 
 struct cluster : test_support::scripted_cluster {
@@ -223,7 +224,7 @@ TEST_CASE("two nodes keep two copies after a pin has moved the seat") {
 TEST_CASE("L6: a voter that is about to leave stays for the election after the leader's death") {
   auto options = healing();
   options.core.election_timeout_min = 1'200ms;
-  options.core.election_timeout_max = options.membership.election_timeout = 2'400ms;
+  options.core.election_timeout_max = options.election_timeout = 2'400ms;
   options.rules.lease_ms = 1'000;
   options.rules.evict_after_ms = 5'000;
   cluster x{4, options};

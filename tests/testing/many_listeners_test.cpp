@@ -44,7 +44,7 @@ struct rates {
 class counted_cluster final : public observer {
 public:
   counted_cluster() {
-    options_.membership.election_timeout = options_.core.election_timeout_max;
+    options_.election_timeout = options_.core.election_timeout_max;
     options_.membership.compares_digests = true;
     options_.core.snapshot_after_bytes = 256 << 10;
   }

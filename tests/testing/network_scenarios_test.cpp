@@ -31,9 +31,9 @@ simulation_options options_for(timing profile, std::uint32_t max_voters = 3) {
   simulation_options o{.rules = {.max_voters = max_voters}};
   o.rules.min_voters = std::min(o.rules.min_voters, max_voters);
   understudy::detail::adapt_node(o, o.membership, profile);
-  o.membership.suspect_after = o.core.suspect_after;
-  o.membership.election_timeout = o.core.election_timeout_max;
-  o.forwarder.proof_time = 2 * o.core.election_timeout_max;
+  o.suspect_after = o.core.suspect_after;
+  o.election_timeout = o.core.election_timeout_max;
+  o.proof_time = 2 * o.core.election_timeout_max;
   o.links.in_order = true;
   o.crash_noticed = 0;
   return o;
@@ -392,6 +392,9 @@ TEST_CASE("members with different profiles keep their leases safe, and come to r
       own.puller = drawn.puller;
       own.membership = drawn.membership;
       own.forwarder = drawn.forwarder;
+      own.suspect_after = drawn.suspect_after;
+      own.election_timeout = drawn.election_timeout;
+      own.proof_time = drawn.proof_time;
     };
     for (const auto id : x.run.nodes())
       x.run.restart(id);

@@ -65,7 +65,7 @@ TEST_CASE("L3: a leadership that goes round among them is found") {
 }
 
 TEST_CASE("L7: a node is cut off two election timeouts after its links to the voters failed") {
-  bench all{5, {.rules = {.max_voters = 3}, .membership = {.election_timeout = 600ms}}};
+  bench all{5, {.rules = {.max_voters = 3}, .election_timeout = 600ms}};
   auto& x = all.x;
   x.run.run_for(100ms);
   for (const auto id : {x.b, x.e}) {
@@ -83,7 +83,7 @@ TEST_CASE("L7: a node is cut off two election timeouts after its links to the vo
 }
 
 TEST_CASE("L7: full disks and busy state machines cut no node off") {
-  bench all{4, {.membership = {.election_timeout = 600ms}, .durable = 1}};
+  bench all{4, {.durable = 1, .election_timeout = 600ms}};
   auto& x = all.x;
   for (const auto id : x.run.nodes()) {
     x.run.fill_disk(id, true);

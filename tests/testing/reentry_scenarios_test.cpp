@@ -19,10 +19,9 @@ namespace {
 /// Three voters and the listener d.
 struct cluster : test_support::scripted_cluster {
   explicit cluster(rejoin_rule rule)
-      : scripted_cluster{4,
-                         {.rules = {.max_voters = 3, .evict_after_ms = 2'000},
-                          .membership = {.rejoin = rule},
-                          .durable = 1}} {}
+      : scripted_cluster{
+            4,
+            {.rules = {.max_voters = 3, .evict_after_ms = 2'000}, .durable = 1, .rejoin = rule}} {}
 
   void wait_until_dropped(member_id who) {
     wait([&] { return !mark(a, who); });

@@ -118,7 +118,7 @@ TEST_CASE("of three voters without a listener, two that live are as many as ther
 
 TEST_CASE("L2: a node that takes no snapshot though its log has grown is found") {
   simulation_options options;
-  options.core.volatile_log = false;
+  options.volatile_log = false;
   options.core.snapshot_after_bytes = 1'000;
   options.core.retain_entries = 0;
   scripted_cluster x{3, options};

@@ -249,7 +249,7 @@ TEST_CASE("a status row shows role, term, log and who votes") {
 
 TEST_CASE("with a store that takes its time nothing is confirmed early") {
   simulation_options options;
-  options.core.volatile_log = false;
+  options.volatile_log = false;
   options.pace.mailboxes.resize(2);
   options.pace.mailboxes[1] = {.slow = 1, .delay_max = 30ms};
   bench x{options};

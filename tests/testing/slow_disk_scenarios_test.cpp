@@ -30,7 +30,7 @@ struct cluster : test_support::scripted_cluster {
   static simulation_options options(std::uint32_t voters) {
     simulation_options o{.rules = {.max_voters = voters}, .durable = 1};
     o.links.in_order = true;
-    o.membership.election_timeout = o.core.election_timeout_max;
+    o.election_timeout = o.core.election_timeout_max;
     return o;
   }
 

@@ -31,7 +31,7 @@ namespace understudy {
 
 /// The options for starting a node. A new node needs `found` or `seeds`, and all other fields can
 /// keep their defaults. With `expect`, it founds a cluster together with its seeds.
-/// docs/reference/options.md lists all options. Leave the fields that are marked as internal alone.
+/// docs/reference/options.md lists all options.
 struct node_options {
   std::string name = {}; ///< human-readable; at most 255 bytes
   bool found = false;    ///< makes a new cluster, unless a seed belongs to one
@@ -106,7 +106,7 @@ struct node_options {
   understudy::timing timing = timing::standard;
   /// The node starts pinned, so it gets no seat until `unpin`. It cannot found a cluster.
   bool listener = false;
-  /// Internal: the profile whose times `set_timing` has written.
+  /// The profile whose times these options have. `set_timing` records it.
   understudy::timing times_of = timing::standard;
   /// The node and its named actors run although their types differ from the recorded ones. Once all
   /// members have this option and the same types, the cluster records those. See

@@ -39,7 +39,7 @@ namespace understudy {
 /// The open calls of one component, in order of arrival.
 class call_tracker {
 public:
-  call_tracker(const call_options& options, interval first_attempt, std::uint64_t random)
+  call_tracker(const call_inputs& options, interval first_attempt, std::uint64_t random)
       : options_{options}, first_attempt_{first_attempt}, calls_{random},
         flow_{options, first_attempt} {}
 
@@ -48,7 +48,7 @@ public:
   /// Adds a call to be sent, or closes it at once if there is no space. A call that fits no
   /// message gets no number, because it would block all later commands.
   void take(call&& c) {
-    if (weight_of(c.body) > detail::message_space(options_))
+    if (weight_of(c.body) > options_.message_space())
       return refuse_size(c, "body_bytes_max", options_.body_bytes_max);
     const bool is_command = std::holds_alternative<command>(c.body);
     if (const auto* why = is_command ? flow_.obstacle_to(c, calls_) : nullptr)
@@ -643,7 +643,7 @@ private:
     flow_.forget_closed(calls_);
   }
 
-  call_options options_;
+  call_inputs options_;
   interval first_attempt_;
   reply_progress progress_;
   call_table calls_;

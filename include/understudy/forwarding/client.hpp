@@ -44,10 +44,11 @@ public:
       = type_list<local_call, peer_lost, nodes_known, seed_met, seed_places, seed_refused>;
 
   /// The client tries `nodes` in order. It starts with the first node, unless `spread` is set.
-  client(const client_options& options, std::vector<member_id> nodes, random_source random)
+  client(const client_options& options, std::vector<member_id> nodes, random_source random,
+         message_limits network = {})
       : options_{options}, known_{std::move(nodes)},
-        calls_{options.calls, options.attempt_timeout, random.next()}, to_nodes_{options.calls},
-        random_{random} {
+        calls_{{options.calls, network}, options.attempt_timeout, random.next()},
+        to_nodes_{call_inputs{options.calls, network}}, random_{random} {
     choose();
   }
 

@@ -30,7 +30,7 @@ namespace understudy::detail {
 class flow_control {
 public:
   /// `timeout` is the shortest wait for a reply.
-  flow_control(const call_options& limits, interval timeout) : limits_{limits}, timeout_{timeout} {}
+  flow_control(const call_inputs& limits, interval timeout) : limits_{limits}, timeout_{timeout} {}
 
   // -- admission ---------------------------------------------------------------------------------
 
@@ -292,7 +292,7 @@ private:
       forget_closed(open);
   }
 
-  call_options limits_;
+  call_inputs limits_;
   interval timeout_;
   flow_window window_;
   std::map<ticket, flow_window::share> expired_;

@@ -59,13 +59,14 @@ public:
                             local_call, peer_lost, sent_away, drain_calls, relay_chosen,
                             digests_compared, pulled_divergence>;
 
-  forwarder(member_id self, const forwarder_options& options, random_source random,
+  forwarder(member_id self, const forwarder_inputs& options, random_source random,
             node_life life = node_life::first)
       : self_{self}, options_{options}, finder_{self}, membership_{self, life},
-        calls_{options.calls, options.suspect_after, random.next()},
-        to_leader_{options.calls, requests{.forwarded = true, .batch = {}}},
-        to_relay_{options.calls}, for_members_{options.calls, relayed_requests{.forwarded = true}},
-        to_callers_{options.calls} {}
+        calls_{options.limits(), options.suspect_after, random.next()},
+        to_leader_{options.limits(), requests{.forwarded = true, .batch = {}}},
+        to_relay_{options.limits()},
+        for_members_{options.limits(), relayed_requests{.forwarded = true}},
+        to_callers_{options.limits()} {}
 
   // -- callers -----------------------------------------------------------------------------------
 
@@ -315,7 +316,7 @@ public:
   /// Returns true if the leader has served a request of this node within `proof_time`. A saturated
   /// connection drops or delays the monitor's probes, but still carries these results.
   [[nodiscard]] bool is_served() const { return served_until_.has_value(); }
-  [[nodiscard]] const forwarder_options& options() const { return options_; }
+  [[nodiscard]] const forwarder_inputs& options() const { return options_; }
   [[nodiscard]] std::uint64_t retries() const { return calls_.retries(); }
   [[nodiscard]] const call_counters& counters() const { return calls_.counters(); }
   /// Returns the outcomes of the calls that were open when this node took a seat or found a leader.
@@ -620,7 +621,7 @@ private:
   }
 
   member_id self_;
-  forwarder_options options_;
+  forwarder_inputs options_;
 
   leader_finder finder_;
   own_membership membership_;

@@ -32,22 +32,23 @@ struct call_options {
   /// Maximum number of actors' requests that wait for space, instead of failing with `overloaded`.
   /// Each waits at most `deadline_default`, and then has its whole deadline.
   std::size_t waiting_max = 0;
-  /// Internal: maximum size of a message to another process. The network sets it.
-  std::size_t body_bytes_max = SIZE_MAX;
-  /// Internal: size from which a connection drops messages. The network sets it.
-  std::size_t queue_bytes_max = 16 << 20;
 };
 
-namespace detail {
+/// The limits that the network sets for messages to another process.
+struct message_limits {
+  std::size_t body_bytes_max = SIZE_MAX;  ///< maximum size of a message
+  std::size_t queue_bytes_max = 16 << 20; ///< size from which a connection drops messages
+};
 
-/// Returns the maximum weight of the calls in one message. The rest is for its own fields, also
-/// when the leader replicates a command.
-[[nodiscard]] constexpr std::size_t message_space(const call_options& o) {
-  constexpr std::size_t envelope_bytes = 128;
-  return o.body_bytes_max - envelope_bytes;
-}
-
-} // namespace detail
+/// All limits of open calls.
+struct call_inputs : call_options, message_limits {
+  /// Returns the maximum weight of the calls in one message. The rest is for its own fields, even
+  /// when the leader replicates a command.
+  [[nodiscard]] constexpr std::size_t message_space() const {
+    constexpr std::size_t envelope_bytes = 128;
+    return body_bytes_max - envelope_bytes;
+  }
+};
 
 /// The number of further calls that a node or client accepts.
 struct call_space {
@@ -67,25 +68,28 @@ struct forwarder_options {
   bool accept_offline = false;
   /// Deadline of a command without one, if the node takes it without a known leader; > 0.
   interval offline_patience = std::chrono::minutes{5};
-  /// Internal: returns the version of the state machine that introduced an encoded command. The
-  /// leader refuses commands that are too new. `spawn_node` sets this function; none: all commands
-  /// are of the first version.
-  std::function<std::uint32_t(const bytes&, std::uint32_t protocol)> since_of = {};
-  /// Internal: fails for a command that must not enter the log. A node with parts sets this
-  /// function, because a part can make or change a command after the node has checked its input.
-  expected<void> (*check)(const bytes& command) = nullptr;
-  /// Internal: time for which a result from the leader proves that the node is not cut off.
-  /// `spawn_node` sets it to twice `core.election_timeout_max`.
-  interval proof_time{0};
   /// Lets commands beyond `session_window` wait until their deadline, before they fail with
   /// `overloaded`, as those over HTTP always do. They leave a quarter of `calls_max` and of
   /// `bytes_max` to other calls.
   bool wait_for_window = false;
-  /// Internal: maximum time for which a leader slows a burst for the successor of a stopping voter.
-  /// `spawn_node` sets it to `monitor.leave_limit`.
+};
+
+/// The options of a forwarder, and what its driver knows about the node.
+struct forwarder_inputs : forwarder_options {
+  message_limits network = {};
+  /// Returns the version of the state machine that introduced an encoded command. The leader
+  /// refuses commands that are too new. Empty: all commands are of the first version.
+  std::function<std::uint32_t(const bytes&, std::uint32_t protocol)> since_of = {};
+  /// Fails for a command that must not enter the log. A node with parts sets this function, because
+  /// a part can make or change a command after the node has checked its input.
+  expected<void> (*check)(const bytes& command) = nullptr;
+  /// Time for which a result from the leader proves that the node is not cut off.
+  interval proof_time{0};
+  /// Maximum time for which a leader slows a burst for the successor of a stopping voter.
   interval brake_limit = std::chrono::seconds{10};
-  /// Internal: the commands of this build. `spawn_node` sets them.
-  detail::command_table commands = {};
+  detail::command_table commands = {}; ///< of this build
+
+  [[nodiscard]] call_inputs limits() const { return {calls, network}; }
 };
 
 /// Options of a client.

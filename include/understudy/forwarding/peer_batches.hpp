@@ -16,9 +16,9 @@ namespace understudy {
 template <class Batch> class peer_batches {
 public:
   /// Every message starts as a copy of `blank`.
-  explicit peer_batches(const call_options& limits, Batch blank = {})
+  explicit peer_batches(const call_inputs& limits, Batch blank = {})
       : count_max_{limits.batch_max},
-        bytes_max_{std::min(limits.batch_bytes_max, detail::message_space(limits))},
+        bytes_max_{std::min(limits.batch_bytes_max, limits.message_space())},
         blank_{std::move(blank)} {}
 
   /// Adds an item to the message for `to`. Sends a full message immediately.

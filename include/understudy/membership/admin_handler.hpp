@@ -174,7 +174,7 @@ class admin_handler {
 public:
   static constexpr std::size_t orders_max = 256; ///< maximum of open requests, and of replies kept
 
-  explicit admin_handler(std::shared_ptr<const monitor_options> options)
+  explicit admin_handler(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// Refuses new versions unless `why` is empty.
@@ -386,7 +386,7 @@ private:
       s.out.send(what.from, order_reply{what.id, what.outcome});
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   term_number term_ = {};
   std::string why_no_switch_ = {};
   std::vector<open_order> open_ = {}; ///< at most `orders_max`

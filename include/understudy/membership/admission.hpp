@@ -45,7 +45,7 @@ inline void describe_cluster(const core_view& view, census_reply& reply) {
 /// because their outcome is unknown. The newcomers then ask again.
 class admission {
 public:
-  explicit admission(std::shared_ptr<const monitor_options> options)
+  explicit admission(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// Replies to a request from the committed configuration, which any member can do. Passes a new
@@ -174,7 +174,7 @@ private:
     out.send(to, std::move(answer));
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::vector<waiting> pending_ = {}; ///< at most `entering_max`
 };
 

@@ -30,7 +30,7 @@ namespace understudy {
 /// Allows or forbids the only voter to lead. Has no effect on other nodes.
 class lone_voter {
 public:
-  explicit lone_voter(std::shared_ptr<const monitor_options> options)
+  explicit lone_voter(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, seeds_{options_->contacts},
         asks_{options_->returning.has_value()},
         may_be_copy_{asks_ && options_->returning->self.address != options_->self.address} {}
@@ -133,7 +133,7 @@ private:
     return all;
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   seeds seeds_;
   std::set<member_id> answered_ = {}; ///< nodes that replied, and neither lead nor are ahead
   bool asks_;                         ///< has not yet allowed this node to lead

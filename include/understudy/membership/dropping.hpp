@@ -26,7 +26,7 @@ namespace understudy {
 /// Removes marked members, one at a time.
 class dropper {
 public:
-  explicit dropper(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
+  explicit dropper(std::shared_ptr<const monitor_inputs> options) : options_{std::move(options)} {}
 
   /// Takes the core's result of a change.
   void taken(const change_taken& what, instant now) {
@@ -73,7 +73,7 @@ private:
     return std::nullopt;
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   change_slot slot_ = {};
 };
 

@@ -42,7 +42,7 @@ namespace understudy {
 /// The newcomer's side of entering.
 class entering {
 public:
-  explicit entering(std::shared_ptr<const monitor_options> options)
+  explicit entering(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, seeds_{options_->contacts},
         backoff_{options_->retry, options_->retry_max} {}
 
@@ -334,7 +334,7 @@ private:
     out.tell(entered_cluster{.cluster = cluster_, .entered = self->entered, .roster = roster});
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   seeds seeds_;
   backoff backoff_;
   cluster_id cluster_ = {};

@@ -57,7 +57,7 @@ namespace understudy {
 /// Unseats voters and marks members as evicted, one at a time.
 class evictor {
 public:
-  explicit evictor(std::shared_ptr<const monitor_options> options)
+  explicit evictor(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, replacement_{options_->catch_up_limit} {}
 
   /// Takes the core's result of a change. The journal records an eviction that the core accepted.
@@ -409,7 +409,7 @@ private:
     }
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   change_slot slot_ = {};
   eviction requested_ = {}; ///< the last change in `slot_`
   replacement_tracker replacement_;

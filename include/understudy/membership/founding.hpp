@@ -37,7 +37,7 @@ namespace understudy {
 
 /// Returns the first configuration of a new cluster, with `self` as the only member and voter. The
 /// cluster starts with the newest versions that its founder knows.
-[[nodiscard]] inline configuration first_configuration(const monitor_options& options,
+[[nodiscard]] inline configuration first_configuration(const monitor_inputs& options,
                                                        random_source& random) {
   configuration first{.cluster = {}, .rules = options.rules, .members = {options.self}};
   while (!first.cluster)
@@ -84,7 +84,7 @@ private:
 /// Asks the seeds of a founder whether they know a cluster.
 class founding {
 public:
-  explicit founding(std::shared_ptr<const monitor_options> options)
+  explicit founding(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, seeds_{options_->contacts} {}
 
   /// Returns true if the node can found its cluster now. Until then it keeps asking all seeds.
@@ -278,7 +278,7 @@ private:
                   "this node founds one"};
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   seeds seeds_;
   std::map<member_id, question> asked_; ///< by seed
   rival_founders rivals_;

@@ -22,7 +22,7 @@ namespace understudy {
 /// that won an election does so once all voters are in contact and there is no seat for it.
 class hand_back {
 public:
-  explicit hand_back(std::shared_ptr<const monitor_options> options)
+  explicit hand_back(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// `planned` is the newest result of plan(). With `must_stay`, only a marked leader hands over.
@@ -66,7 +66,7 @@ private:
     return "this node does not vote, and every voter answers";
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   member_id told_ = {}; ///< the successor that was named last
   instant next_ = {};
 };

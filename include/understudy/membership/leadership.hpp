@@ -35,7 +35,7 @@ namespace understudy {
 /// The membership tasks of one term in which this node leads. Their state ends with the leadership.
 class leadership {
 public:
-  explicit leadership(const std::shared_ptr<const monitor_options>& options)
+  explicit leadership(const std::shared_ptr<const monitor_inputs>& options)
       : admission_{options}, giver_{options}, evictor_{options}, dropper_{options},
         reinstater_{options}, relocator_{options}, hand_back_{options}, stops_{options} {}
 

@@ -46,7 +46,7 @@ namespace understudy {
 /// Runs the steps of a leave on the leaving node.
 class leaver {
 public:
-  explicit leaver(std::shared_ptr<const monitor_options> options) : options_{std::move(options)} {}
+  explicit leaver(std::shared_ptr<const monitor_inputs> options) : options_{std::move(options)} {}
 
   /// Begins to leave or to stop. A second call joins the first. A call after the end gets the
   /// result.
@@ -325,7 +325,7 @@ private:
     }
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   leave_step step_ = leave_step::none;
   detail::own_stop stop_{options_};
   detail::own_shutdown shutdown_ = {};

@@ -114,8 +114,8 @@ public:
                             peer_connected, digests_compared, stop_announced, state_digested>;
 
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
-  monitor(monitor_options options, random_source random)
-      : options_{std::make_shared<const monitor_options>(std::move(options))}, random_{random},
+  monitor(monitor_inputs options, random_source random)
+      : options_{std::make_shared<const monitor_inputs>(std::move(options))}, random_{random},
         founding_{options_}, together_{options_}, restoring_{options_}, alone_{options_},
         entering_{options_}, asker_{options_}, admin_{options_}, requests_{options_},
         leaver_{options_}, settings_watch_{options_}, version_watch_{options_},
@@ -691,7 +691,7 @@ private:
         node_event{.what = node_event::kind::entered, .who = self->id, .index = self->entered});
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   random_source random_;
   founding founding_;
   founding_together together_;

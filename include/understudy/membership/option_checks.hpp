@@ -16,7 +16,7 @@
 namespace understudy {
 
 /// Returns the errors in the options, each with the name and the value; empty if they are valid.
-[[nodiscard]] inline std::vector<std::string> complaints(const monitor_options& o) {
+[[nodiscard]] inline std::vector<std::string> complaints(const monitor_inputs& o) {
   std::vector<std::string> found;
   const auto positive_time = [&](std::string_view name, interval value) {
     if (value <= interval{0})
@@ -66,7 +66,7 @@ namespace understudy {
 }
 
 /// Returns all errors as one failure, or success.
-[[nodiscard]] inline expected<void> validate(const monitor_options& o) {
+[[nodiscard]] inline expected<void> validate(const monitor_inputs& o) {
   return detail::one_failure(complaints(o));
 }
 

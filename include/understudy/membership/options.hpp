@@ -32,24 +32,9 @@ enum class rejoin_rule : std::uint8_t {
   return "never if_away always";
 }
 
-/// The options of a node's membership monitor. `spawn_node` overwrites the fields marked as
-/// internal, from `node_options` and from the node's data.
+/// The options of a node's membership monitor.
 struct monitor_options {
-  member self = {};   ///< Internal: this incarnation, as the roster is to show it
-  bool found = false; ///< Internal: makes a new cluster, unless a seed knows one (S8, B1)
-  /// Internal: number of nodes that found a cluster together, at most `contacts_limit`. Exactly
-  /// that many nodes with the same number must be in contact and know no cluster. 0: wait for a
-  /// cluster.
-  std::uint32_t expect = 0;
-  /// Internal: if set, the `expect` nodes found their cluster only with a backup. This is the
-  /// node's own file. The driver must handle `enter_again`.
-  std::optional<backup_offer> restore = {};
-  /// Internal: the node's record in its recovered log, if it resumes. `self` must have the same id
-  /// and start.
-  std::optional<own_record> returning = {};
-  cluster_id cluster = {};              ///< the only cluster to enter; none: the one the seeds know
-  settings rules = {};                  ///< Internal: the settings that a founder uses
-  std::vector<member_id> contacts = {}; ///< Internal: the seeds, or ids of connections to them
+  cluster_id cluster = {}; ///< the only cluster to enter; none: the one the seeds know
 
   /// Time before the first retry of a request to enter. It doubles with each retry; > 0.
   interval retry = std::chrono::milliseconds{50};
@@ -64,11 +49,6 @@ struct monitor_options {
   interval seat_retry = std::chrono::milliseconds{100};
   /// Time for a claimant to catch up, after which the next in line may ask for the seat; > 0.
   interval catch_up_limit = std::chrono::seconds{10};
-  /// Internal: time after which a silent member is suspected to have failed; > 0.
-  interval suspect_after = std::chrono::milliseconds{300};
-  /// Internal: the core's `election_timeout_max`, which paces the `leader_probe`. 0: the node sends
-  /// no probes, and is never cut off.
-  interval election_timeout{0};
   /// Time between heartbeats to the leader; > 0 and below `rules.evict_after_ms`.
   interval presence_every = std::chrono::seconds{1};
   /// Timeout of an admin request without a deadline; > 0.
@@ -79,33 +59,50 @@ struct monitor_options {
   std::size_t entering_max = 256;
   /// Decides on newcomers while this node leads. Without a policy, all are admitted.
   admission_policy admission = {};
-  /// Internal: other values than `never` need a driver for `enter_again`.
-  rejoin_rule rejoin = rejoin_rule::never;
   /// Sends the leader digests of the applied entries, to find members that differ.
   bool compares_digests = true;
   /// Time between two comparisons of the members' states, if the state machine has `freeze()`; 0:
   /// only an operator compares them.
   interval compare_states_every = std::chrono::seconds{3600};
-  bool accepts_replay = false; ///< Internal: as in `node_options`
-  /// Internal: the kinds of named actors that tell a service without a name from others.
+  /// The kinds of named actors that tell a service without a name from others. A service sets them.
   std::vector<std::string> kinds = {};
-  bool relays = true; ///< Internal: the node's forwarder knows `relayed_requests`
   /// Time by which a node may apply entries after the leader, and still be ready; 0: any time.
   interval lag_max = std::chrono::seconds{10};
   /// The call with which the program stops this node, for `safe_to_stop`. A service sets it.
   stop_kind at_stop = stop_kind::leave;
-  /// Internal: false if `rules.min_voters` only follows from other options. The cluster's value may
+  /// False if `rules.min_voters` only follows from other options. The cluster's value may
   /// then differ without the event `settings_differ`.
   bool compares_min_voters = true;
-  wire::detail::build_types types = {}; ///< Internal: of the state machine; may be empty
-  /// Internal: returns the drafts of the kinds that this node has hosted; may be empty.
-  std::function<std::vector<std::uint64_t>()> kind_drafts = {};
-  detail::silence_encoder encode_silence = nullptr; ///< Internal: as in `machine_kind`
-  /// Internal: the program's defaults of `rules`. Another value in the cluster causes no
+  /// The program's defaults of `rules`. Another value in the cluster causes no
   /// `settings_differ` for them, unless the setting has a flag.
   settings default_rules = {};
-  /// Internal: with `found` or `expect`, the node founds a cluster only after `monitor::bootstrap`.
+  /// With `found` or `expect`, the node bootstraps only at an operator's request.
   bool awaits_bootstrap = false;
+};
+
+/// The options of a monitor, and what its driver derives from the node's other options and data.
+struct monitor_inputs : monitor_options {
+  member self = {};         ///< this incarnation, as the roster is to show it
+  bool found = false;       ///< makes a new cluster, unless a seed knows one (S8, B1)
+  std::uint32_t expect = 0; ///< as in `node_options`
+  /// If set, the `expect` nodes found their cluster only with a backup. This is the node's own
+  /// file. The driver must handle `enter_again`.
+  std::optional<backup_offer> restore = {};
+  /// The node's record in its recovered log, if it resumes. `self` must have the same id and start.
+  std::optional<own_record> returning = {};
+  settings rules = {};                  ///< the settings that a founder uses
+  std::vector<member_id> contacts = {}; ///< the seeds, or ids of connections to them
+  interval suspect_after = std::chrono::milliseconds{300}; ///< as in `core_options`
+  /// The core's `election_timeout_max`, which paces the `leader_probe`. 0: the node sends no
+  /// probes, and is never cut off.
+  interval election_timeout{0};
+  rejoin_rule rejoin = rejoin_rule::never; ///< other values need a driver for `enter_again`
+  bool accepts_replay = false;             ///< as in `node_options`
+  bool relays = true;                      ///< the node's forwarder knows `relayed_requests`
+  wire::detail::build_types types = {};    ///< of the state machine; may be empty
+  /// Returns the drafts of the kinds that this node has hosted; may be empty.
+  std::function<std::vector<std::uint64_t>()> kind_drafts = {};
+  detail::silence_encoder encode_silence = nullptr; ///< as in `machine_kind`
 };
 
 /// Maximum number of seeds.

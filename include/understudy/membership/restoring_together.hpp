@@ -37,7 +37,7 @@ namespace understudy {
 /// expected node has `restore` set.
 class restoring_together {
 public:
-  explicit restoring_together(std::shared_ptr<const monitor_options> options)
+  explicit restoring_together(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, others_{options_},
         own_{.expect = options_->expect,
              .self = options_->self,
@@ -160,7 +160,7 @@ private:
       out.send(place, own_);
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   founder_list<restore_report> others_;
   restore_report own_;
   std::uint64_t choice_since_ = 0; ///< number of the first report with the current choice

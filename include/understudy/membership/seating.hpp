@@ -32,7 +32,7 @@ namespace understudy {
 /// Asks the leader for a seat while this listener may take one.
 class seat_asker {
 public:
-  explicit seat_asker(std::shared_ptr<const monitor_options> options)
+  explicit seat_asker(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   void pump(monitor_context s, reminders& to_leader) {
@@ -66,7 +66,7 @@ private:
     return false;
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::vector<member_id> waited_for_ = {}; ///< members that may take the open seats first
   instant waiting_since_ = {};
 };
@@ -75,7 +75,7 @@ private:
 /// when the plan requires it.
 class seat_giver {
 public:
-  explicit seat_giver(std::shared_ptr<const monitor_options> options)
+  explicit seat_giver(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// Records a member's request for a seat. `pump` decides on it.
@@ -359,7 +359,7 @@ private:
     return in;
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::vector<member_id> asked_ = {};   ///< in the order of their requests
   std::vector<member_id> invited_ = {}; ///< these do not ask, because no seat is open
   std::vector<member_id> absent_ = {};  ///< the silent listeners, while a seat has to pass

@@ -25,8 +25,8 @@ struct part_context {
   member self = {};
   std::uint64_t seed = 0; ///< for random numbers that the simulator can repeat
   puller_options puller = {};
-  monitor_options monitor = {}; ///< with the seeds, and with the record of a node that resumes
-  forwarder_options forwarder = {};
+  monitor_inputs monitor = {}; ///< with the seeds, and with the record of a node that resumes
+  forwarder_inputs forwarder = {};
   /// Makes the node call the part's `settle` soon. Thread-safe. Empty in the simulator.
   std::function<void()> nudge = {};
   bool is_added = false; ///< the part receives only copies of notices

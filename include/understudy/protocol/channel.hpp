@@ -33,7 +33,7 @@ struct channel_outbox {
 class channel {
 public:
   /// With `tls`, the channel sends frames only to a peer with a trusted certificate.
-  channel(hello own, security::side which, const connection_options& options,
+  channel(hello own, security::side which, const connection_inputs& options,
           const std::optional<security::tls_context>& tls, instant now, start_report starts = {})
       : end_{std::move(own), which, options, now, std::move(starts)} {
     if (!tls)

@@ -58,7 +58,7 @@ struct connection_outbox {
 class connection {
 public:
   /// With a key in `options.trust`, `own` needs a new nonce.
-  connection(hello own, security::side which, const connection_options& options, instant now,
+  connection(hello own, security::side which, const connection_inputs& options, instant now,
              start_report starts = {})
       : options_{options}, introduction_{std::move(own), which, options.trust, std::move(starts)},
         reader_{hello_bytes_max}, queue_{options.queue_bytes_max}, opened_{now}, heard_{now},
@@ -343,7 +343,7 @@ private:
     out.end = std::move(why);
   }
 
-  connection_options options_;
+  connection_inputs options_;
   introduction introduction_;
   frame_reader reader_;
   send_queue queue_;

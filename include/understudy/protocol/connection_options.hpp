@@ -44,7 +44,11 @@ struct connection_options {
   /// takes no byte of its replies for this time is disconnected; >= `silence_max`.
   interval stall_max = std::chrono::seconds{10};
   std::size_t write_bytes = std::size_t{256} << 10; ///< maximum size of one write; > 0
-  trust_options trust = {};                         ///< Internal: set from `tcp_options`
+};
+
+/// The limits of a connection, and what its peer must prove.
+struct connection_inputs : connection_options {
+  trust_options trust = {};
 };
 
 /// Returns the errors in the options; empty if they are valid.

@@ -35,7 +35,7 @@ namespace understudy::protocol {
 /// The open connections of a switchboard. Not thread-safe.
 class line_table {
 public:
-  explicit line_table(switchboard_options options) : options_{std::move(options)} {}
+  explicit line_table(switchboard_inputs options) : options_{std::move(options)} {}
 
   /// Adds a connection, and begins to identify the peer. `dialed` is empty if the peer opened it.
   /// Closes the oldest unidentified connection if there are too many.
@@ -51,7 +51,7 @@ public:
         out.close.push_back(oldest);
       }
     }
-    if (options_.connection.trust.key) {
+    if (options_.trust.key) {
       const auto drawn = security::fresh_nonce();
       UNDERSTUDY_ASSERT(drawn, "a nonce needs random numbers from the system");
       own.nonce = *drawn;
@@ -60,9 +60,13 @@ public:
     std::optional<security::tls_context> tls;
     if (options_.certificates)
       tls = options_.certificates->current();
-    lines_.emplace(
-        id, line{channel{std::move(own), which, options_.connection, tls, now, std::move(starts)},
-                 std::move(dialed), now});
+    lines_.emplace(id, line{channel{std::move(own),
+                                    which,
+                                    {options_.connection, options_.trust},
+                                    tls,
+                                    now,
+                                    std::move(starts)},
+                            std::move(dialed), now});
     touch(id);
   }
 
@@ -151,7 +155,7 @@ public:
   std::optional<instant> wake_at = {}; ///< the earliest wake time of all connections
 
 private:
-  switchboard_options options_;
+  switchboard_inputs options_;
   std::map<line_id, line> lines_;
   std::deque<line_id> strangers_; ///< unidentified connections, oldest first
   std::set<line_id> touched_;

@@ -57,8 +57,8 @@ public:
   static constexpr const char* files_are_short = "the process is near its limit of open files";
 
   /// `starts` are those of this node, and `saved` is an earlier `peer_register::save`.
-  switchboard(hello own, switchboard_options options, random_source random,
-              start_report starts = {}, const bytes& saved = {})
+  switchboard(hello own, switchboard_inputs options, random_source random, start_report starts = {},
+              const bytes& saved = {})
       : own_{std::move(own)}, options_{options}, random_{random}, lines_{options_},
         register_{own_.id, std::move(starts), saved}, plan_{own_.id, options_.dialing} {}
 
@@ -544,7 +544,7 @@ private:
   }
 
   hello own_;
-  switchboard_options options_;
+  switchboard_inputs options_;
   random_source random_;
   known_roster roster_;
   member_id leader_ = {};

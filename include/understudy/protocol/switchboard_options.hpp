@@ -24,13 +24,17 @@ struct switchboard_options {
   /// Set this to false behind a proxy that refuses connections for its hosts. Then a node without a
   /// directory counts as gone only after a long silence.
   bool refused_means_ended = true;
-  /// Internal: set from `tcp_options`. Each connection uses the certificates that are current when
-  /// it begins.
+};
+
+/// The limits of a node's connections, and the credentials from `tcp_options`.
+struct switchboard_inputs : switchboard_options {
+  trust_options trust = {};
+  /// Each connection uses the certificates that are current when it begins.
   std::optional<security::credentials> certificates = {};
 };
 
 /// Returns the errors in the options; empty if they are valid.
-[[nodiscard]] inline std::vector<std::string> complaints(const switchboard_options& o) {
+[[nodiscard]] inline std::vector<std::string> complaints(const switchboard_inputs& o) {
   auto found = complaints(o.connection);
   const auto require = [&](bool good, const char* text) {
     if (!good)
@@ -41,7 +45,7 @@ struct switchboard_options {
   require(o.dialing.rest_after > interval{0}, "rest_after must be positive");
   require(o.connections_max > 0, "connections_max must be positive");
   require(o.strangers_max > 0, "strangers_max must be positive");
-  require(!o.connection.trust.require_certificate || o.certificates,
+  require(!o.trust.require_certificate || o.certificates,
           "require_certificate needs certificates to be set");
   return found;
 }

@@ -52,7 +52,7 @@ public:
 
   /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
   /// incarnation of `self`, and must have no gaps.
-  raft_core(member_id self, const core_options& options, std::uint64_t seed,
+  raft_core(member_id self, const core_inputs& options, std::uint64_t seed,
             const recovered_state& found = {})
       : state_{self, options, seed}, roles_{state_}, intake_{options} {
     state_.recover(found);

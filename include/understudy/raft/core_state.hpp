@@ -61,12 +61,12 @@ enum class turn_step : std::uint8_t { none, wanted, granted, writing };
 /// each rule about ballot, log and commit index is in one place.
 class core_state {
 public:
-  core_state(member_id id, const core_options& limits, std::uint64_t seed)
+  core_state(member_id id, const core_inputs& limits, std::uint64_t seed)
       : self{id}, options{limits}, random{seed}, durable{limits.volatile_log},
         silence{limits.heartbeat} {}
 
   const member_id self;
-  const core_options options;
+  const core_inputs options;
   random_source random;
   raft_log log;
   durability durable;

@@ -10,7 +10,7 @@
 namespace understudy {
 
 /// Times and limits of one node's raft core. Different times on different nodes are safe, but may
-/// slow down failover. `spawn_node` overwrites the fields marked as internal.
+/// slow down failover.
 struct core_options {
   /// Time between heartbeats; > 0 and less than `suspect_after`.
   interval heartbeat = std::chrono::milliseconds{50};
@@ -52,12 +52,6 @@ struct core_options {
   std::size_t retain_entries = 4'096;      ///< covered entries kept for lagging nodes
   std::size_t retain_bytes_max = 32 << 20; ///< maximum kept for slow pullers and peers
 
-  /// Internal: the log is only in memory. Entries count as stored at once, without a log writer.
-  bool volatile_log = true;
-
-  /// Internal: a node that resumes as the only voter waits for `lead_alone` before it campaigns.
-  bool asks_to_lead_alone = false;
-
   /// Bytes of the log that a node keeps in memory if it can read older entries from its files.
   std::size_t tail_bytes = 16 << 20;
 
@@ -67,12 +61,16 @@ struct core_options {
   /// Maximum time for which the turn of one voter delays the snapshots of the others; > 0.
   interval snapshot_turn_limit = std::chrono::seconds{30};
 
-  /// Internal: the state machine has `freeze()`, so it continues while its snapshot is written.
-  bool machine_freezes = false;
-
   /// Size of the log after the last snapshot at which a leader refuses commands, if its state
   /// machine cannot write a snapshot; > 0. The log may also reach twice the size of that snapshot.
   std::size_t log_bytes_max = 256 << 20;
+};
+
+/// The options of a raft core, and what its driver knows about the node.
+struct core_inputs : core_options {
+  bool volatile_log = true; ///< the log is only in memory, so entries count as stored at once
+  bool asks_to_lead_alone = false; ///< a node that resumes as the only voter awaits `lead_alone`
+  bool machine_freezes = false;    ///< the state machine continues while its snapshot is written
 };
 
 /// Time after which a node no longer keeps a replaced snapshot for a silent receiver.

@@ -45,18 +45,25 @@
 
 namespace understudy::detail {
 
-/// Returns the options of the node's membership monitor.
-[[nodiscard]] inline monitor_options monitor_options_of(const node_options& o, member self,
-                                                        std::optional<own_record> returning) {
-  auto result = o.monitor;
+/// The options of a node, and the types of its state machine. All its incarnations share them.
+struct node_inputs : node_options {
+  wire::detail::build_types types = {};
+};
+
+/// Returns the inputs of the node's membership monitor that follow from the options.
+[[nodiscard]] inline monitor_inputs monitor_inputs_of(const node_options& o, member self,
+                                                      std::optional<own_record> returning) {
+  monitor_inputs result{o.monitor};
   result.self = std::move(self);
   result.returning = std::move(returning);
   result.found = o.found;
   result.expect = o.expect;
   result.suspect_after = o.core.suspect_after;
+  result.election_timeout = o.core.election_timeout_max;
+  result.rejoin = o.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
+  result.accepts_replay = o.accept_replay && !o.recover;
   result.rules = o.rules;
   result.relays = !has_stand_in(o.parts.all(), part_place::forwarder);
-  result.contacts.clear();
   for (const auto& seed : o.seeds)
     result.contacts.push_back(seed.id);
   return result;
@@ -73,7 +80,7 @@ namespace understudy::detail {
   add("core: ", complaints(o.core));
   add("", complaints(o.puller));
   add("forwarder: ", complaints(o.forwarder));
-  add("", complaints(monitor_options_of(o, self, returning)));
+  add("", complaints(monitor_inputs_of(o, self, returning)));
   add("parts: ", complaints(o.parts.all()));
   if (std::max(o.pages.open.size(), o.pages.admin.size()) > page_urls::bytes_max)
     add("pages: ", {"a URL must have at most " + std::to_string(page_urls::bytes_max) + " bytes"});
@@ -207,10 +214,10 @@ inline void follow(const start_plan& plan, node_options& o) {
 
 /// Keeps a node whose types no new cluster may record from founding one. A cluster of its seeds may
 /// have recorded them already, so it can still join.
-[[nodiscard]] inline expected<void> check_founding(node_options& o) {
+[[nodiscard]] inline expected<void> check_founding(node_inputs& o) {
   const recorded_layout nothing;
   const bool may_found = (o.found || o.expect > 0) && o.restore.empty();
-  const auto good = may_found ? o.monitor.types.check_clocks(&nothing) : expected<std::string>{};
+  const auto good = may_found ? o.types.check_clocks(&nothing) : expected<std::string>{};
   if (good)
     return {};
   if (o.seeds.empty())
@@ -222,14 +229,14 @@ inline void follow(const start_plan& plan, node_options& o) {
   return {};
 }
 
-[[nodiscard]] expected<node_start> begin_node(node_options& o, random_source& random,
+[[nodiscard]] expected<node_start> begin_node(node_inputs& o, random_source& random,
                                               caf::actor_system& system,
                                               std::uint32_t machine_version, std::string service,
                                               bool lacks_space = false);
 
 /// Retires the store of `old`, and starts under a new id. With `lacks_space`, it takes no head
 /// start.
-[[nodiscard]] inline expected<node_start> begin_anew(node_options& o, random_source& random,
+[[nodiscard]] inline expected<node_start> begin_anew(node_inputs& o, random_source& random,
                                                      caf::actor_system& system,
                                                      std::uint32_t machine_version, node_start& old,
                                                      bool lacks_space = false) {
@@ -243,7 +250,7 @@ inline void follow(const start_plan& plan, node_options& o) {
 
 /// Determines the node's identity, and adds the members in its log to the options. Checks the
 /// options before it reads from a disk.
-inline expected<node_start> begin_node(node_options& o, random_source& random,
+inline expected<node_start> begin_node(node_inputs& o, random_source& random,
                                        caf::actor_system& system, std::uint32_t machine_version,
                                        std::string service, bool lacks_space) {
   node_start start{.self = draw_member(o, random, machine_version), .service = std::move(service)};
@@ -277,11 +284,11 @@ inline expected<node_start> begin_node(node_options& o, random_source& random,
   follow(*plan, o);
   auto good = validate(o, start.self, start.returning);
   if (const auto roster = newest_configuration(start.found).content; good && roster)
-    good = check_build(o.monitor.types, machine_version, *roster); // the monitor warns
+    good = check_build(o.types, machine_version, *roster); // the monitor warns
   else if (good)
     good = check_founding(o);
   if (good)
-    good = check_numbers_in_log(o.monitor.types, start.found.entries);
+    good = check_numbers_in_log(o.types, start.found.entries);
   if (good)
     good = connect(o, random, system, start, plan->voters);
   // If its certificate lacks the name in the roster, the node enters again under its new name.

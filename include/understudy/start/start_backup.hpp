@@ -10,6 +10,7 @@
 #include <understudy/core/log/backup_id.hpp>
 #include <understudy/recovery/remains.hpp>
 #include <understudy/recovery/remains_image.hpp>
+#include <understudy/start/node_start.hpp>
 
 #include <filesystem>
 #include <optional>
@@ -43,8 +44,8 @@ namespace understudy::detail {
 }
 
 /// Returns the options with which a node restores `chosen`. Fails if its file has changed.
-[[nodiscard]] inline expected<node_options> options_to_restore(node_options o,
-                                                               const backup_id& chosen) {
+[[nodiscard]] inline expected<node_inputs> options_to_restore(node_inputs o,
+                                                              const backup_id& chosen) {
   auto backup = open_remains(o.restore);
   if (!backup)
     return tl::unexpected<failure>{std::move(backup.error())};

@@ -57,21 +57,51 @@ template <class... Components, class Handle> Handle join(node_actors& all, Handl
   return actor;
 }
 
+/// The inputs of a node's components.
+struct component_inputs {
+  core_inputs core;
+  monitor_inputs monitor;
+  forwarder_inputs forwarder;
+};
+
+[[nodiscard]] inline component_inputs inputs_of(const node_inputs& o, const node_start& start,
+                                                const hosted_machine& what) {
+  const auto& kind = what.machine->kind();
+  component_inputs in{{o.core}, monitor_inputs_of(o, start.self, start.returning), {o.forwarder}};
+  in.core.volatile_log = !start.self.durable;
+  in.core.asks_to_lead_alone = !o.recover;
+  in.core.machine_freezes = kind.can_freeze;
+  if (!kind.can_freeze)
+    in.monitor.compare_states_every = {};
+  in.monitor.types = o.types;
+  in.monitor.kind_drafts = [checks = what.checks] { return checks->drafts(); };
+  in.monitor.encode_silence = kind.encode_silence;
+  in.monitor.restore = read_offer(o, kind.service);
+  in.forwarder.accept_offline = o.forwarder.accept_offline || kind.accepts_offline;
+  in.forwarder.proof_time = 2 * o.core.election_timeout_max;
+  in.forwarder.since_of = kind.since_in;
+  in.forwarder.commands = kind.commands;
+  in.forwarder.network = {start.network.body_bytes_max, start.network.queue_bytes_max};
+  in.forwarder.brake_limit = o.monitor.leave_limit;
+  if (!o.parts.all().empty())
+    in.forwarder.check = kind.check;
+  return in;
+}
+
 /// Starts the actors that exchange messages with other nodes, and the application's parts.
 [[nodiscard]] inline member_handles
 start_member_actors(caf::actor_system& system, node_actors& all,
                     const std::shared_ptr<node_context>& shared, const node_options& options,
-                    node_start& start, const workplaces& threads, random_source& random,
-                    machine_interface machine) {
+                    const component_inputs& in, node_start& start, const workplaces& threads,
+                    random_source& random, machine_interface machine) {
   const auto id = start.self.id;
-  const auto membership = monitor_options_of(options, start.self, start.returning);
   const auto& parts = options.parts.all();
   const auto start_of = [&](const node_part& own) {
     return part_start{system,
                       all,
                       shared,
                       own,
-                      {start.self, random.next(), options.puller, membership, options.forwarder}};
+                      {start.self, random.next(), options.puller, in.monitor, in.forwarder}};
   };
   const auto start_replaceable = [&]<class Actor, class C>(type_list<Actor>, part_place place,
                                                            bool calls_application, C built_in,
@@ -86,17 +116,17 @@ start_member_actors(caf::actor_system& system, node_actors& all,
   member_handles actors;
   actors.core
       = join<raft_core>(all, spawn_typed<core_actor>(system, threads.core(), shared,
-                                                     raft_core{id, options.core, random.next(),
+                                                     raft_core{id, in.core, random.next(),
                                                                std::exchange(start.found, {})}));
   actors.puller = start_replaceable(type_list<puller_actor<puller>>{}, part_place::puller,
                                     options.puller.distance != nullptr,
                                     puller{id, options.puller, random.next() >> 1});
   actors.monitor = start_replaceable(type_list<monitor_actor<monitor>>{}, part_place::monitor,
                                      options.monitor.admission != nullptr,
-                                     monitor{membership, random_source{random.next()}});
+                                     monitor{in.monitor, random_source{random.next()}});
   actors.forwarder = start_replaceable(
       type_list<forwarder_actor<forwarder>>{}, part_place::forwarder, machine.kind->calls_check,
-      forwarder{id, options.forwarder, random_source{random.next()},
+      forwarder{id, in.forwarder, random_source{random.next()},
                 start.returning ? node_life::resumed : node_life::first},
       machine);
   for (std::size_t i = 0; i < parts.size(); ++i)
@@ -145,7 +175,7 @@ start_member_actors(caf::actor_system& system, node_actors& all,
 
 /// Starts the actors of one incarnation. The body of the first one owns `lives`.
 [[nodiscard]] inline expected<std::shared_ptr<const node_body>>
-start_incarnation(caf::actor_system& system, node_options options, hosted_machine what,
+start_incarnation(caf::actor_system& system, node_inputs options, hosted_machine what,
                   const std::shared_ptr<incarnations>& lives, bool is_first) {
   const auto& kind = what.machine->kind();
   random_source random{draw_seed(options.random_seed)};
@@ -156,26 +186,7 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
   if (!start)
     return tl::unexpected<failure>{std::move(start.error())};
   const auto& self = start->self;
-  options.core.volatile_log = !self.durable;
-  options.core.asks_to_lead_alone = !options.recover;
-  options.core.machine_freezes = kind.can_freeze;
-  options.monitor.election_timeout = options.core.election_timeout_max;
-  options.monitor.accepts_replay = options.accept_replay && !options.recover;
-  if (!kind.can_freeze)
-    options.monitor.compare_states_every = {};
-  options.monitor.encode_silence = kind.encode_silence;
-  options.monitor.restore = read_offer(options, kind.service);
-  options.monitor.rejoin = options.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
-
-  options.forwarder.accept_offline = options.forwarder.accept_offline || kind.accepts_offline;
-  options.forwarder.proof_time = 2 * options.core.election_timeout_max;
-  options.forwarder.since_of = kind.since_in;
-  options.forwarder.commands = kind.commands;
-  options.forwarder.calls.body_bytes_max = start->network.body_bytes_max;
-  options.forwarder.calls.queue_bytes_max = start->network.queue_bytes_max;
-  options.forwarder.brake_limit = options.monitor.leave_limit;
-  if (!options.parts.all().empty())
-    options.forwarder.check = kind.check;
+  const auto inputs = inputs_of(options, *start, what);
   auto shared = std::make_shared<node_context>(
       self.id, self.address, std::move(start->network.links), lives->board(), lives);
   const workplaces threads{options.placement, start->network.loop};
@@ -199,8 +210,8 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
     post_from_outside(all.supervisor_actor(), subscribe{std::move(who)});
 
   shared->calls.allow(options.forwarder.calls.calls_max);
-  const auto actors = start_member_actors(system, all, shared, options, *start, threads, random,
-                                          {&kind, what.handlers});
+  const auto actors = start_member_actors(system, all, shared, options, inputs, *start, threads,
+                                          random, {&kind, what.handlers});
   const auto keeper = start_keepers(system, all, shared, options, *start, threads, std::move(what));
 
   if (start->network.exchange)
@@ -212,8 +223,8 @@ start_incarnation(caf::actor_system& system, node_options options, hosted_machin
 }
 
 /// Returns the options of the incarnation that `what` requests. `id` is the node's previous id.
-[[nodiscard]] inline expected<node_options>
-options_to_enter(node_options o, const enter_again& what, member_id id) {
+[[nodiscard]] inline expected<node_inputs> options_to_enter(node_inputs o, const enter_again& what,
+                                                            member_id id) {
   o.on_loading = {};
   if (o.random_seed != 0) // the same seed would draw the same id
     o.random_seed = id.value;
@@ -262,7 +273,7 @@ inline node_event report_between(const node_options& o, const node_status& befor
 
 /// Returns the function that starts the later incarnations of a node, or reports why it cannot.
 [[nodiscard]] inline incarnations::starter
-starter_for(caf::actor_system& system, node_options options, const hosted_machine& first) {
+starter_for(caf::actor_system& system, node_inputs options, const hosted_machine& first) {
   return [&system, options = std::move(options),
           blank = std::shared_ptr<const machine_port>{first.machine->copy()},
           handlers = first.handlers, spawn = first.spawn_keeper, checks = first.checks](
@@ -274,7 +285,7 @@ starter_for(caf::actor_system& system, node_options options, const hosted_machin
       lives.board()->update([](status_notes& notes) {
         notes.obstacle = {errc::no_leader, "this node is restoring the backup"};
       });
-    const auto next = options_to_enter(options, what, before.id).and_then([&](node_options own) {
+    const auto next = options_to_enter(options, what, before.id).and_then([&](node_inputs own) {
       return start_incarnation(system, std::move(own), {blank->copy(), handlers, spawn, checks},
                                lives.shared_from_this(), false);
     });
@@ -323,15 +334,15 @@ inline void update_incarnation(const node_body& next, std::vector<caf::actor> su
 } // namespace detail
 
 UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
-start_node(caf::actor_system& system, node_options&& options, hosted_machine what) {
+start_node(caf::actor_system& system, node_options&& given, hosted_machine what) {
   detail::fill_standard_streams();
+  detail::node_inputs options{std::move(given)};
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
-  options.monitor.types = wire::detail::types_of(*what.machine, options.accept_types);
-  if (auto good = options.monitor.types.check_own(); !good)
+  options.types = wire::detail::types_of(*what.machine, options.accept_types);
+  if (auto good = options.types.check_own(); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (!what.checks)
     what.checks = std::make_shared<detail::state_checks>();
-  options.monitor.kind_drafts = [checks = what.checks] { return checks->drafts(); };
   if (recover) // a program with its own main may have read the backup itself
     options.restore.clear();
   options.log = detail::one_at_a_time(std::move(options.log));
@@ -371,14 +382,12 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   for (const auto& n : nodes)
     ids.push_back(n.id);
   shared->calls.allow(options.calls.calls_max);
-  auto limited = options;
-  limited.calls.body_bytes_max = opened->body_bytes_max;
-  limited.calls.queue_bytes_max = opened->queue_bytes_max;
+  const message_limits limits{opened->body_bytes_max, opened->queue_bytes_max};
   member_handles actors;
   actors.forwarder = detail::join<client>(
       all, spawn_typed<forwarder_actor<client>>(
                system, threads.replaceable(machine.kind->calls_check), shared,
-               client{limited, std::move(ids), random_source{random.next()}}, machine));
+               client{options, std::move(ids), random_source{random.next()}, limits}, machine));
   if (opened->exchange)
     all.add_exchange(opened->exchange, actors);
   all.connect_and_start(nodes);

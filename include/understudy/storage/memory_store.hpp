@@ -9,7 +9,7 @@
 namespace understudy {
 
 /// A log store in memory. Tests compare durable stores with it, and the simulator writes to it. A
-/// node without a directory needs no store (`core_options::volatile_log`). Its log is in the raft
+/// node without a directory needs no store (`core_inputs::volatile_log`). Its log is in the raft
 /// core and ends with the process.
 class memory_store {
 public:

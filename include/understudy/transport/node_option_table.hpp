@@ -126,7 +126,7 @@ public:
       };
     check_count("--max-voters", node_.rules.max_voters, voters_limit);
     complete_min_voters();
-    monitor_options entry;
+    monitor_inputs entry;
     entry.self = {.id = {1}, .name = node_.name, .zone = node_.zone};
     entry.found = node_.found;
     entry.expect = node_.expect;

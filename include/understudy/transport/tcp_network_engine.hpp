@@ -78,7 +78,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   if (!renewal)
     return tl::unexpected<failure>{std::move(renewal.error())};
   auto limits = limits_of(o, wish.service);
-  limits.connection.trust.kinds = wish.kinds;
+  limits.trust.kinds = wish.kinds;
   leave_room_for_files(limits, files_max());
   const auto stall_max = limits.connection.stall_max;
   auto* const started = event_loop::of(system);

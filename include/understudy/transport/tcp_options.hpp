@@ -41,13 +41,12 @@ struct tcp_options {
   /// Maximum protocol version, to behave like the previous release. From `protocol::version_min` to
   /// `newest_protocol()`.
   std::uint32_t protocol_max = newest_protocol();
-  /// Limits of connections. Their `certificates` and `connection.trust` are overwritten from the
-  /// other options. Connections use at most half of the files that the process may open.
+  /// Limits of connections. They use at most half of the files that the process may open.
   protocol::switchboard_options limits = {};
   /// Maximum processor time for which a thread of the node polls before it sleeps; 0 to 1 ms.
   /// Threads poll only in a dense stream of requests, to lower the latency. 0 turns polling off.
   interval poll_limit = std::chrono::microseconds{100};
-  timing times_of = timing::standard; ///< Internal: the profile that `set_timing` has written
+  timing times_of = timing::standard; ///< the profile whose times `set_timing` wrote
   /// A key that peers may prove in place of `key`, while the cluster changes its key. This process
   /// opens its own connections with `key`.
   std::optional<security::cluster_key> second_key = {};

@@ -38,15 +38,15 @@ inline void leave_room_for_files(protocol::switchboard_options& limits, std::siz
 }
 
 /// Returns the limits of connections, and everything that a peer must prove.
-[[nodiscard]] inline protocol::switchboard_options limits_of(const tcp_options& o,
-                                                             const std::string& service = {}) {
-  auto limits = o.limits;
+[[nodiscard]] inline protocol::switchboard_inputs limits_of(const tcp_options& o,
+                                                            const std::string& service = {}) {
+  protocol::switchboard_inputs limits{o.limits};
   limits.certificates = o.certificates;
-  limits.connection.trust = {.key = o.key,
-                             .require_certificate = o.certificates.has_value(),
-                             .cluster_name = o.cluster_name,
-                             .service = service,
-                             .second_key = o.second_key};
+  limits.trust = {.key = o.key,
+                  .require_certificate = o.certificates.has_value(),
+                  .cluster_name = o.cluster_name,
+                  .service = service,
+                  .second_key = o.second_key};
   return limits;
 }
 

@@ -47,15 +47,15 @@ public:
     return {.id = {id}, .start = id * 7, .name = "node " + std::to_string(id)};
   }
 
-  office& open(std::uint64_t id, protocol::switchboard_options options = {}) {
+  office& open(std::uint64_t id, protocol::switchboard_inputs options = {}) {
     return open(hello_of(id), options);
   }
-  office& open(const protocol::hello& own, protocol::switchboard_options options = {}) {
+  office& open(const protocol::hello& own, protocol::switchboard_inputs options = {}) {
     return open_at(own.id.value, own, options);
   }
   /// A process that listens at another port than the number of its id. `where` also names it here.
   office& open_at(std::uint64_t where, const protocol::hello& own,
-                  protocol::switchboard_options options = {},
+                  protocol::switchboard_inputs options = {},
                   const understudy::start_list& starts = {},
                   const understudy::bytes& records = {}) {
     const protocol::start_report report{

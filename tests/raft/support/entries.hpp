@@ -6,6 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/entry.hpp>
+#include <understudy/raft/options.hpp>
 
 #include <cstdint>
 #include <initializer_list>
@@ -42,6 +43,14 @@ inline entry entry_of(std::uint64_t index, std::uint64_t term, const char* body 
 
 inline entry entry_of(std::uint64_t index, std::uint64_t term, const configuration& content) {
   return {{index}, {term}, {}, share(configuration_ptr{std::make_shared<configuration>(content)})};
+}
+
+/// Returns the inputs of a core that has a log writer, unless `is_volatile` is true.
+[[nodiscard]] inline core_inputs with_writer(const core_options& options = {},
+                                             bool is_volatile = false) {
+  core_inputs inputs{options};
+  inputs.volatile_log = is_volatile;
+  return inputs;
 }
 
 } // namespace support

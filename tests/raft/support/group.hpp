@@ -49,7 +49,7 @@ struct mail {
 class group {
 public:
   /// Every member of `first` starts with only `first`, as the committed entry 1 of term 1.
-  explicit group(const configuration& first, const core_options& options = {}) : options_{options} {
+  explicit group(const configuration& first, const core_inputs& options = {}) : options_{options} {
     for (const auto& m : first.members) {
       add(m.id.value);
       know(m.id.value, {entry_of(1, 1, first)}, 1);
@@ -347,7 +347,7 @@ private:
     tell(id.value, snapshot_staged{s.what->key()});
   }
 
-  core_options options_;
+  core_inputs options_;
   std::map<member_id, std::unique_ptr<node>> nodes_;
   std::deque<mail> mail_;
   std::deque<std::pair<member_id, sibling_message>> notices_; ///< pending

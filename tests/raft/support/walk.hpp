@@ -376,7 +376,7 @@ private:
   }
 
   random_source random_;
-  core_options options_;
+  core_inputs options_;
   std::vector<node> nodes_;
   std::deque<mail> mail_;
   std::deque<std::pair<node*, sibling_message>> notices_; ///< pending

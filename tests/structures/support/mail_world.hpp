@@ -158,8 +158,12 @@ private:
   std::multimap<instant, std::function<void()>> events_;
   std::vector<std::pair<query, taker>> polls_;
 
-  monitor_options options_{.election_timeout = election_timeout,
-                           .encode_silence = detail::encode_silence<structures::mailboxes>};
+  monitor_inputs options_ = [] {
+    monitor_inputs inputs;
+    inputs.election_timeout = election_timeout;
+    inputs.encode_silence = detail::encode_silence<structures::mailboxes>;
+    return inputs;
+  }();
   core_view view_{.term = {1}, .leads = true};
   signs_of_life signs_;
   ticket_sequence tickets_;

@@ -44,7 +44,7 @@ public:
     }
   };
 
-  raft_core(member_id self, const core_options& options, std::uint64_t seed,
+  raft_core(member_id self, const core_inputs& options, std::uint64_t seed,
             const recovered_state& found = {})
       : core_{seed % 2 == 0 ? either{std::in_place_index<0>, self, options, seed, found}
                             : either{std::in_place_index<1>, self, options, seed, found}} {}

@@ -77,7 +77,7 @@ private:
     simulation_options o{.rules = {.max_voters = 3}, .durable = 1};
     o.links = {.delay_min = 100us, .delay_max = 500us, .in_order = true};
     o.forwarder.calls.deadline_default = 1min;
-    o.membership.rejoin = rejoin_rule::if_away; // the dead leader may return after its eviction
+    o.rejoin = rejoin_rule::if_away; // the dead leader may return after its eviction
     return o;
   }
 

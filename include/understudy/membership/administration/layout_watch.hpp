@@ -24,7 +24,7 @@ class layout_watch {
 public:
   /// The committed configuration must list this node. A member that leaves has no vote on the
   /// layout, so the others must not stop it with theirs.
-  void pump(const monitor_options& options, monitor_context s, admin_sender& requests) {
+  void pump(const monitor_inputs& options, monitor_context s, admin_sender& requests) {
     const auto* own = find(*s.view.newest.content, s.self);
     if (!options.types.list || !own || own->status != standing::present)
       return order_.withdraw(requests);
@@ -62,7 +62,7 @@ private:
 
   /// The start and the admission have checked the layout that they found. This stops a node that
   /// has missed the newest one.
-  void compare(const monitor_options& options, monitor_context& s) {
+  void compare(const monitor_inputs& options, monitor_context& s) {
     const auto& recorded = s.view.newest.content->layout;
     if (recorded.version > options.self.machine_version
         || std::exchange(compared_, recorded.digest) == recorded.digest)
@@ -92,7 +92,7 @@ private:
 
   /// Returns no drafts once the version of this build is in use, or if an operator accepts all
   /// types.
-  [[nodiscard]] std::vector<std::uint64_t> own_drafts(const monitor_options& options,
+  [[nodiscard]] std::vector<std::uint64_t> own_drafts(const monitor_inputs& options,
                                                       const configuration& in) {
     if (declared_version(options.self, options.types.structures, in) == in.machine_version
         || options.types.overrides)
@@ -105,7 +105,7 @@ private:
   }
 
   /// A member votes again if the last member that disagreed has left.
-  [[nodiscard]] bool has_to_vote(const monitor_options& options, const configuration& in) {
+  [[nodiscard]] bool has_to_vote(const monitor_inputs& options, const configuration& in) {
     if (const std::tuple now{in.protocol_version, in.machine_version, in.layout.digest};
         std::exchange(chosen_for_, now) != now) {
       vote_ = choose(options.types, in);

@@ -29,7 +29,7 @@ namespace understudy {
 /// Sends the admin requests of an operator at this node, and of the node itself.
 class admin_sender {
 public:
-  explicit admin_sender(std::shared_ptr<const monitor_options> options)
+  explicit admin_sender(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// Takes an operator's request.
@@ -182,7 +182,7 @@ private:
     s.out.wake(s.now); // so that the owner reads the result
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::vector<open_order> open_ = {};
   std::map<ticket, expected<log_index>> results_ = {};
 };

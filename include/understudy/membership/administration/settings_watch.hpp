@@ -18,7 +18,7 @@ namespace understudy {
 /// precedence. It compares them again whenever the cluster's settings change.
 class settings_watch {
 public:
-  explicit settings_watch(std::shared_ptr<const monitor_options> options)
+  explicit settings_watch(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// Compares the node's settings with those of `committed`, whose content must not be null.
@@ -44,7 +44,7 @@ public:
   }
 
 private:
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::optional<settings> seen_ = {};
 };
 

@@ -31,7 +31,7 @@ public:
       found->second = {now};
   }
 
-  void pump(const monitor_options& o, monitor_context s, const end_watch& ends) {
+  void pump(const monitor_inputs& o, monitor_context s, const end_watch& ends) {
     if (!o.encode_silence || o.election_timeout == interval{0})
       return;
     const auto replies = [&](member_id id) { return id == s.self || is_in_contact(s.view, id); };
@@ -55,7 +55,7 @@ public:
   }
 
   /// The leader may be the only node that was connected to `who`, and it may have no host.
-  static void report_end(member_id who, const monitor_options& o, monitor_context s,
+  static void report_end(member_id who, const monitor_inputs& o, monitor_context s,
                          const end_watch& ends) {
     if (!o.encode_silence || !s.view.leads)
       return;
@@ -78,11 +78,11 @@ private:
     log_index through = {}; ///< the last entry in the middle of the present period; 0: before that
   };
 
-  [[nodiscard]] static interval limit_of(const monitor_options& o) {
+  [[nodiscard]] static interval limit_of(const monitor_inputs& o) {
     return o.election_timeout + o.suspect_after * 3 / 2;
   }
 
-  static void watch(member_id who, silence& known, const monitor_options& o, monitor_context& s,
+  static void watch(member_id who, silence& known, const monitor_inputs& o, monitor_context& s,
                     const end_watch& ends) {
     if (known.reports == reports_max)
       return;
@@ -99,7 +99,7 @@ private:
   /// Repeats a risk to the data while it lasts, and then reports its end. The state machine forgets
   /// a risk that is not repeated. That ends a risk whose last report is lost, and that of a cluster
   /// which could never survive a death.
-  void watch_risk(const monitor_options& o, monitor_context& s, bool risks_data) {
+  void watch_risk(const monitor_inputs& o, monitor_context& s, bool risks_data) {
     const auto& in = s.roster();
     if (risks_data && (in.voters.size() < 2 || in.rules.max_voters < 3))
       return;
@@ -113,7 +113,7 @@ private:
     report({{}, s.view.last.index, risks_data, true}, o, s);
   }
 
-  static void report(const member_silent& what, const monitor_options& o, monitor_context& s) {
+  static void report(const member_silent& what, const monitor_inputs& o, monitor_context& s) {
     const auto& in = *s.view.committed.content;
     for (auto& body : o.encode_silence(what, in.machine_version, in.protocol_version))
       s.out.tell(local_call{.body = command{.body = std::move(body)},

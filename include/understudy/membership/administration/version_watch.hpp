@@ -19,7 +19,7 @@ namespace understudy {
 /// relies on wrong values.
 class version_watch {
 public:
-  explicit version_watch(std::shared_ptr<const monitor_options> options)
+  explicit version_watch(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// Declares the values that differ. The committed configuration must list this node.
@@ -67,7 +67,7 @@ private:
                                 options_->seat_retry, requests, s));
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   own_order order_ = {};
   own_order zone_order_ = {};
   own_order pin_order_ = {};

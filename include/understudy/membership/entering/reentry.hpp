@@ -22,7 +22,7 @@ namespace understudy {
 
 class reentry {
 public:
-  explicit reentry(std::shared_ptr<const monitor_options> options)
+  explicit reentry(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, was_away_{options_->returning.has_value()} {}
 
   /// A node that resumes counts as away until it is up to date, and in the roster without a mark.
@@ -79,7 +79,7 @@ private:
     return is_current && is_present(view.committed) && is_present(view.newest);
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   bool was_away_;
   /// A listener sees only committed entries. On slow disks, an eviction for its absence may commit
   /// seconds after its return. A new silence would take `evict_after_ms`.

@@ -25,7 +25,7 @@ namespace understudy {
 /// Corrects one address at a time.
 class relocator {
 public:
-  explicit relocator(std::shared_ptr<const monitor_options> options)
+  explicit relocator(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// The connections of this node have reached a member at this address. They repeat the report
@@ -66,7 +66,7 @@ private:
       moves_[id] = {who->address, address};
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::map<member_id, move> moves_;
   change_slot slot_ = {};
 };

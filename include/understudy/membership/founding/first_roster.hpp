@@ -54,7 +54,7 @@ namespace detail {
 /// Fails with `no_leader` if too many members of the earlier configuration are lost. Fails with
 /// `not_admitted` if the admission policy refuses a node.
 [[nodiscard]] inline expected<first_roster_result>
-first_roster(std::vector<const founding_report*> founders, const monitor_options& options,
+first_roster(std::vector<const founding_report*> founders, const monitor_inputs& options,
              random_source& random) {
   const auto* newest = *std::ranges::max_element(founders, {}, &founding_report::stored);
   const auto& before = newest->first.content;

@@ -35,7 +35,7 @@ inline constexpr interval founder_report_every = std::chrono::milliseconds{200};
 /// `expect` and `self`.
 template <class Report> class founder_list {
 public:
-  explicit founder_list(std::shared_ptr<const monitor_options> options)
+  explicit founder_list(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, seeds_{options_->contacts} {}
 
   void learn(const seed_places& m) { seeds_.learn(m); }
@@ -130,7 +130,7 @@ private:
     return text;
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   seeds seeds_;
   std::map<member_id, founder> others_;
 };

@@ -41,7 +41,7 @@ namespace understudy {
 /// has written to the node's log.
 class founding_together {
 public:
-  explicit founding_together(std::shared_ptr<const monitor_options> options)
+  explicit founding_together(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, others_{options_} {}
 
   void learn(const seed_places& m) { others_.learn(m); }
@@ -257,7 +257,7 @@ private:
     out.send(to, std::move(what));
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   founder_list<founding_report> others_;
   std::size_t expect_ = 0;
   bool active_ = false;

@@ -30,8 +30,7 @@ namespace understudy::detail {
 /// The stop of this node, up to the decision. `leaver` takes the remaining steps.
 class own_stop {
 public:
-  explicit own_stop(std::shared_ptr<const monitor_options> options)
-      : options_{std::move(options)} {}
+  explicit own_stop(std::shared_ptr<const monitor_inputs> options) : options_{std::move(options)} {}
 
   void announce(instant now) { announced_ = announced_.value_or(now); }
 
@@ -126,7 +125,7 @@ private:
   /// reaches them at different times.
   static constexpr interval gathering = std::chrono::milliseconds{500};
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::optional<instant> announced_ = {};
   std::optional<log_index> decided_ = {}; ///< the configuration with the leader's decision
   bool is_due_ = false;

@@ -41,7 +41,7 @@ namespace understudy {
 }
 
 /// Asks the leader for the rank of this node, while the committed configuration shows its mark.
-inline void ask_for_rank(const monitor_options& options, monitor_context s, reminders& to_leader) {
+inline void ask_for_rank(const monitor_inputs& options, monitor_context s, reminders& to_leader) {
   const auto& known = *s.view.committed.content;
   if (!can_be_reinstated(known, s.self))
     return to_leader.end(reminder::of_rank);
@@ -55,7 +55,7 @@ inline void ask_for_rank(const monitor_options& options, monitor_context s, remi
 /// Restores ranks on the leader.
 class reinstater {
 public:
-  explicit reinstater(std::shared_ptr<const monitor_options> options)
+  explicit reinstater(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   /// Records a marked voter's request for its rank.
@@ -93,7 +93,7 @@ private:
            s.label(id) + " replies again, and is now the last in line");
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   change_slot slot_ = {};
   std::vector<member_id> asked_ = {}; ///< at most one entry for each voter
 };

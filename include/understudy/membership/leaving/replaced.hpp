@@ -71,7 +71,7 @@ class predecessor_wait {
 public:
   /// Call it until `is_over`, while the committed configuration lists this node. `silent` lists the
   /// silent voters.
-  void pump(const monitor_options& o, monitor_context s, std::vector<member_id> silent = {}) {
+  void pump(const monitor_inputs& o, monitor_context s, std::vector<member_id> silent = {}) {
     const auto& in = *s.view.committed.content;
     silent_ = std::move(silent);
     const auto* old = voting_predecessor(in, s.self, silent_);
@@ -90,7 +90,7 @@ public:
 private:
   /// Returns the time in which the seat of `old` should pass.
   [[nodiscard]] interval time_for(const member& old, const configuration& in,
-                                  const monitor_options& o) const {
+                                  const monitor_inputs& o) const {
     if (old.status == standing::evicted || old.stopping)
       return o.catch_up_limit;
     return detail::is_among(silent_, old.id)
@@ -106,7 +106,7 @@ private:
 
 /// Returns the time from which a silent member can count as replaced. A listener gets more time,
 /// because it contacts the leader only every `presence_every`.
-[[nodiscard]] inline instant overdue_at(const monitor_options& o, const monitor_context& s,
+[[nodiscard]] inline instant overdue_at(const monitor_inputs& o, const monitor_context& s,
                                         const member& who) {
   return s.signs.last(who.id) + o.suspect_after
          + (has_vote(*s.view.newest.content, who.id) ? interval{0} : o.presence_every);
@@ -115,7 +115,7 @@ private:
 /// Returns true if a replacement of `who` had contact while `who` was already overdue. Its
 /// admission alone proves nothing, because the request of an ended process may arrive after that
 /// of its successor.
-[[nodiscard]] inline bool is_replaced(const monitor_options& o, const monitor_context& s,
+[[nodiscard]] inline bool is_replaced(const monitor_inputs& o, const monitor_context& s,
                                       const member& who) {
   const auto overdue = overdue_at(o, s, who);
   return std::ranges::any_of(replacements_of(*s.view.newest.content, who), [&](member_id newer) {

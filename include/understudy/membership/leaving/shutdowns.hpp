@@ -31,7 +31,7 @@ public:
 
   /// Repeats the report. Returns true once all running receivers have confirmed it, or after
   /// `suspect_after`.
-  bool report(const monitor_options& o, monitor_context& s, const silences& silent) {
+  bool report(const monitor_inputs& o, monitor_context& s, const silences& silent) {
     const auto& in = s.roster();
     const auto until = until_.value_or(s.now + o.suspect_after);
     until_ = until;
@@ -63,12 +63,12 @@ class shutdowns {
 public:
   /// Takes a report. Its sender may run for a further `suspect_after`, and the core shows it as in
   /// contact for as long again.
-  void heard(member_id from, const monitor_options& o, const monitor_context& s) {
+  void heard(member_id from, const monitor_inputs& o, const monitor_context& s) {
     if (find(s.roster(), from))
       known_[from] = {.down_at = s.now + 3 * o.suspect_after};
   }
 
-  void pump(const monitor_options& o, const monitor_context& s, const silences& silent) {
+  void pump(const monitor_inputs& o, const monitor_context& s, const silences& silent) {
     if (!std::exchange(has_begun_, true) && o.returning) // it has missed all earlier reports
       for (const auto id : s.roster().voters)
         known_.try_emplace(id, shutdown{s.now, s.now + restart_time});
@@ -92,7 +92,7 @@ private:
 
   /// A follower has no contact with other followers. It relies on the leader, which would have
   /// reported their silence by now.
-  [[nodiscard]] static bool ran_after(instant time, member_id who, const monitor_options& o,
+  [[nodiscard]] static bool ran_after(instant time, member_id who, const monitor_inputs& o,
                                       const monitor_context& s) {
     if (s.view.leads)
       return s.signs.had_contact(who, time);

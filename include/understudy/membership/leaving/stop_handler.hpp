@@ -26,7 +26,7 @@ namespace understudy::detail {
 /// Keeps the newest report of each member, and changes one mark at a time.
 class stop_handler {
 public:
-  explicit stop_handler(std::shared_ptr<const monitor_options> options)
+  explicit stop_handler(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)} {}
 
   void heard(member_id from, const stop_report& what, const core_view& view) {
@@ -127,7 +127,7 @@ private:
            s.label(who) + (stops ? " announces a stop" : " has returned from its stop"));
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   std::map<member_id, report> reports_ = {};
   log_index roster_ = {}; ///< the newest configuration that `pump` has seen
   change_slot slot_ = {};

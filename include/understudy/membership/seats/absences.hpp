@@ -47,8 +47,7 @@ struct seat_swap {
 /// Watches the voters during one leadership.
 class absences {
 public:
-  explicit absences(std::shared_ptr<const monitor_options> options)
-      : options_{std::move(options)} {}
+  explicit absences(std::shared_ptr<const monitor_inputs> options) : options_{std::move(options)} {}
 
   void pump(monitor_context& s, const shutdowns& down) {
     invited_.clear();
@@ -241,7 +240,7 @@ private:
                                         : "has not replied for " + in_ms(s.now - voter.replied);
   }
 
-  std::shared_ptr<const monitor_options> options_;
+  std::shared_ptr<const monitor_inputs> options_;
   instant pumped_ = {};
   std::deque<commit_sample> commits_ = {}; ///< those within `limit()`, and the one before them
   std::map<member_id, watched> voters_ = {};

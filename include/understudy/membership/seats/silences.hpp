@@ -26,7 +26,7 @@ inline constexpr int surplus_patience = 3;
 
 /// Returns true if a member's process has ended, or its next message is overdue; only on the
 /// leader.
-[[nodiscard]] inline bool is_silent(const monitor_options& o, const monitor_context& s,
+[[nodiscard]] inline bool is_silent(const monitor_inputs& o, const monitor_context& s,
                                     const member& who) {
   const auto last = s.signs.last(who.id);
   return who.id != s.self && !is_in_contact(s.view, who.id)
@@ -52,7 +52,7 @@ public:
 
   /// Sends the report on the leader. Other members forget a report that the leader has not
   /// repeated.
-  void pump(const monitor_options& o, monitor_context s) {
+  void pump(const monitor_inputs& o, monitor_context s) {
     if (s.view.leads)
       report(o, s);
     else if (s.view.leader && s.view.leader_known > known_at_ + 3 * o.suspect_after)
@@ -72,7 +72,7 @@ public:
 private:
   /// A newcomer gets a report before the reply to its admission, so that it is not ready too early.
   /// That report also has the voters that have not replied to a new leader yet.
-  void report(const monitor_options& o, monitor_context& s) {
+  void report(const monitor_inputs& o, monitor_context& s) {
     const auto& in = s.roster();
     const auto newest = in.members.back().id;
     const bool has_newcomer

@@ -118,12 +118,12 @@ inline constexpr core_row core_rows[]{
      [](core_options& o, std::string_view v) { return set_from(o.commit_delay, v); }},
     {"transfer_limit",
      [](core_options& o, std::string_view v) { return set_from(o.transfer_limit, v); }},
-    {"volatile_log",
-     [](core_options& o, std::string_view v) { return set_from(o.volatile_log, v); }},
 };
 
 using setup_row = option_row<script_setup>;
 inline constexpr setup_row setup_rows[]{
+    {"volatile_log",
+     [](script_setup& s, std::string_view v) { return set_from(s.options.volatile_log, v); }},
     {"seed", [](script_setup& s, std::string_view v) { return set_from(s.seed, v); }},
     {"delay_min",
      [](script_setup& s, std::string_view v) { return set_from(s.options.links.delay_min, v); }},
@@ -145,8 +145,7 @@ inline constexpr setup_row setup_rows[]{
      [](script_setup& s, std::string_view v) {
        bool is_on = false;
        const auto wrong = set_from(is_on, v);
-       s.options.membership.election_timeout
-           = is_on ? s.options.core.election_timeout_max : interval{0};
+       s.options.election_timeout = is_on ? s.options.core.election_timeout_max : interval{0};
        return wrong;
      }},
     {"catch_up_limit",
@@ -205,7 +204,7 @@ inline void set_option(script_setup& to, const std::string& name, const std::str
 
 /// Throws if the options are inconsistent.
 inline void check_setup(const script_setup& s) {
-  auto membership = s.options.membership;
+  monitor_inputs membership{s.options.membership};
   membership.self = {.id = {1}, .name = "a", .address = "a", .start = 1};
   membership.found = true;
   membership.rules = s.options.rules;

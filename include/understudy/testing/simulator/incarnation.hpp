@@ -29,8 +29,8 @@ namespace understudy::testing {
 /// The options of one start of a node, in addition to the shared `simulation_options`.
 struct start_order {
   bool found = false;
-  std::uint32_t expect = 0;                 ///< as in `monitor_options`
-  std::optional<backup_offer> restore = {}; ///< as in `monitor_options`
+  std::uint32_t expect = 0;                 ///< as in `monitor_inputs`
+  std::optional<backup_offer> restore = {}; ///< as in `monitor_inputs`
   std::optional<own_record> returning = {};
   cluster_id cluster = {}; ///< the only cluster that the node may enter; none: any
   std::vector<member_id> contacts = {};

@@ -141,7 +141,7 @@ public:
   void use_build(machine_maker make, const machine_kind& kind) {
     make_machine_ = std::move(make);
     build = [version = kind.version](member_id, const recovered_state&) { return version; };
-    options_.forwarder.since_of = kind.since_in;
+    options_.since_of = kind.since_in;
   }
 
   /// Sets the versions and the zone of a node that starts with the data `kept`.
@@ -158,8 +158,8 @@ public:
   member_id add_client(const std::string& name) {
     const auto id = names_.add(name, random_);
     guarded([&] {
-      client_host host{detail::with_lobby<client>{
-          client{options_.client, nodes(), random_source{random_.next()}}}};
+      client_host host{detail::with_lobby<client>{client{
+          options_.client, nodes(), random_source{random_.next()}, options_.client_messages}}};
       base::add(id, name, std::move(host), draw_pace(options_, random_));
     });
     return id;

@@ -44,24 +44,30 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
                            snapshot_writer, store_reader, added_parts>;
 
 /// Returns a node that has just started or restarted.
-[[nodiscard]] inline node_host make_node(simulation_options options, const incarnation& own,
+[[nodiscard]] inline node_host make_node(const simulation_options& options, const incarnation& own,
                                          start_order how, std::unique_ptr<machine_port> machine,
                                          random_stream& random) {
   const auto id = own.self.id;
   const auto life = how.returning ? node_life::resumed : node_life::first;
-  options.core.volatile_log = options.core.volatile_log && !own.self.durable;
-  options.core.asks_to_lead_alone = true;
-  options.core.machine_freezes = machine->kind().can_freeze;
-  options.forwarder.brake_limit = options.membership.leave_limit;
-  options.forwarder.commands = machine->kind().commands;
+  core_inputs core{options.core};
+  core.volatile_log = options.volatile_log && !own.self.durable;
+  core.asks_to_lead_alone = true;
+  core.machine_freezes = machine->kind().can_freeze;
+  forwarder_inputs calls{options.forwarder, options.node_messages, options.since_of};
+  calls.proof_time = options.proof_time;
+  calls.brake_limit = options.membership.leave_limit;
+  calls.commands = machine->kind().commands;
   if (!options.parts.empty())
-    options.forwarder.check = machine->kind().check;
-  auto& membership = options.membership;
+    calls.check = machine->kind().check;
+  monitor_inputs membership{options.membership};
+  membership.suspect_after = options.suspect_after;
+  membership.election_timeout = options.election_timeout;
+  membership.rejoin = options.rejoin;
   membership.self = own.self;
   membership.self.pinned = how.pinned;
   membership.rules = options.rules;
   membership.relays = !has_stand_in(options.parts, part_place::forwarder);
-  membership.types = wire::detail::types_of(*machine, membership.types.overrides);
+  membership.types = wire::detail::types_of(*machine, false);
   if (!membership.compares_digests)
     membership.compare_states_every = {};
   membership.found = how.found;
@@ -75,8 +81,7 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
         && std::ranges::count(membership.contacts, m.id) == 0)
       membership.contacts.push_back(m.id);
   const auto instance_of = [&](const node_part& recipe) {
-    return running_part{recipe,
-                        {own.self, random.next(), options.puller, membership, options.forwarder}};
+    return running_part{recipe, {own.self, random.next(), options.puller, membership, calls}};
   };
   const auto instance_at = [&](part_place place) {
     const auto* recipe = part_at(options.parts, place);
@@ -87,7 +92,7 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
     if (options.parts[i].place == part_place::added)
       additions.add({instance_of(options.parts[i]), i});
   return node_host{
-      raft_core{id, options.core, random.next(), own.disk->recover()},
+      raft_core{id, core, random.next(), own.disk->recover()},
       log_writer<disk_store>{disk_store{own.disk}},
       replica{std::move(machine),
               {},
@@ -97,7 +102,7 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
       {puller{id, options.puller, random.next() >> 1}, instance_at(part_place::puller)},
       {monitor{membership, random_source{random.next()}}, instance_at(part_place::monitor)},
       detail::with_lobby<with_part<forwarder>>{
-          {forwarder{id, options.forwarder, random_source{random.next()}, life},
+          {forwarder{id, calls, random_source{random.next()}, life},
            instance_at(part_place::forwarder)}},
       snapshot_writer{own.disk->stager(), own.disk->drafts(), options.core.snapshot_bytes_max},
       store_reader{},

@@ -23,7 +23,7 @@ struct simulation_options {
   settings rules = {};
   core_options core = {};
   puller_options puller = {};
-  /// The run sets the fields that differ between nodes. It compares their states itself.
+  /// The run compares the states of the nodes itself.
   monitor_options membership = {.compares_digests = false};
   forwarder_options forwarder = {};
   /// The run notifies clients of every node that starts, unless they follow the members.
@@ -40,6 +40,16 @@ struct simulation_options {
   bool allows_differences = false;   ///< a test has given a node another state, so I4 is off
   std::size_t events_kept = 200;     ///< number of recent events in the report of a failed run
   std::vector<node_part> parts = {}; ///< the parts of every node: see docs/reference/parts.md
+
+  // `spawn_node` derives these inputs of the components. A run may choose them.
+  bool volatile_log = true; ///< false: even a node without a disk has a log writer
+  interval suspect_after = std::chrono::milliseconds{300}; ///< as in `monitor_inputs`
+  interval election_timeout{0};                            ///< as in `monitor_inputs`
+  rejoin_rule rejoin = rejoin_rule::never;                 ///< as in `monitor_inputs`
+  interval proof_time{0};                                  ///< as in `forwarder_inputs`
+  decltype(forwarder_inputs::since_of) since_of = {};      ///< as in `forwarder_inputs`
+  message_limits node_messages = {};
+  message_limits client_messages = {};
 };
 
 /// Draws the pace of one node. Each node has its own clock.

@@ -27,7 +27,7 @@ inline constexpr std::size_t small_frame_bytes = 16 << 10;
 /// Lowers the limits, so that oversized commands are cheap.
 inline void limit_sizes(simulation_options& o) {
   o.rules.command_bytes_max = small_frame_bytes / 2;
-  o.forwarder.calls.body_bytes_max = o.client.calls.body_bytes_max = small_frame_bytes;
+  o.node_messages.body_bytes_max = o.client_messages.body_bytes_max = small_frame_bytes;
 }
 
 /// Returns padding beyond the limit of the cluster, and sometimes beyond that of a frame.

@@ -72,7 +72,7 @@ private:
   [[nodiscard]] static simulation_options options_of(const run_plan& plan) {
     auto chosen = plan.options;
     if (plan.locks)
-      chosen.forwarder.since_of = since_in<newest_lock_machine>;
+      chosen.since_of = since_in<newest_lock_machine>;
     return chosen;
   }
 

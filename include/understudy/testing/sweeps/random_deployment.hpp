@@ -37,14 +37,14 @@ namespace understudy::testing::detail {
   o.links.in_order = random.chance(0.5);
   o.pace.mailboxes.resize(static_cast<std::size_t>(place_of::reader) + 1);
   o.pace.mailboxes[static_cast<std::size_t>(place_of::writer)] = {1, random.between(100us, 10ms)};
-  o.membership.election_timeout = o.core.election_timeout_max;
-  o.membership.rejoin = rejoin_rule::always;
+  o.election_timeout = o.core.election_timeout_max;
+  o.rejoin = rejoin_rule::always;
   o.membership.at_stop = stop_kind::step_aside;
   o.membership.admission = [](const member& who, const configuration&) {
     return admission_ruling{who.name.starts_with('p') ? admission_verdict::as_listener
                                                       : admission_verdict::take_in};
   };
-  o.forwarder.proof_time = 2 * o.core.election_timeout_max;
+  o.proof_time = 2 * o.core.election_timeout_max;
   return o;
 }
 

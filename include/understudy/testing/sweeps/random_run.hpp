@@ -109,8 +109,8 @@ private:
     }
     if (auto random = random_stream{plan.seed}.fork("lines"); random.chance(0.25)) {
       // Few commands fit into flight, so that the faults meet the lines of a burst.
-      plan.options.forwarder.calls.queue_bytes_max = random.between<std::size_t>(1, 1'000);
-      plan.options.client.calls.queue_bytes_max = random.between<std::size_t>(1, 1'000);
+      plan.options.node_messages.queue_bytes_max = random.between<std::size_t>(1, 1'000);
+      plan.options.client_messages.queue_bytes_max = random.between<std::size_t>(1, 1'000);
     }
     plan.mixes = plan.mixes && plan.options.parts.empty() && !plan.guest;
     if (plan.mixes)

@@ -72,7 +72,7 @@ private:
     using namespace std::chrono_literals;
     simulation_options o{.rules = {.max_voters = plan.voters}, .durable = 1};
     o.links = {.delay_min = 100us, .delay_max = 500us, .in_order = true};
-    o.membership.election_timeout = o.core.election_timeout_max;
+    o.election_timeout = o.core.election_timeout_max;
     o.forwarder.calls.deadline_default = 1min;
     o.crash_noticed = plan.crash_noticed ? 1 : 0;
     return o;

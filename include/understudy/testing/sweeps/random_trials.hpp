@@ -99,7 +99,7 @@ public:
   /// must be three election timeouts old. A node that has just entered has one election timeout for
   /// its first probe.
   void check_readiness(member_id leader) {
-    if (run_.options().membership.election_timeout == interval{0})
+    if (run_.options().election_timeout == interval{0})
       return; // the nodes send no probes
     for (const auto id : run_.nodes()) {
       const auto own = run_.part<monitor>(id).status();
@@ -231,7 +231,7 @@ private:
 
   /// Returns true if `via` can pass messages between `id` and `leader`.
   [[nodiscard]] bool can_relay(member_id id, member_id via, member_id leader) {
-    return run_.options().membership.election_timeout > interval{0} && via != id && via != leader
+    return run_.options().election_timeout > interval{0} && via != id && via != leader
            && is_linked(id, via) && is_linked(via, leader);
   }
 

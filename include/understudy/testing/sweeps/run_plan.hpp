@@ -69,7 +69,7 @@ struct run_plan {
            + ms(core.election_timeout_min) + "-" + ms(core.election_timeout_max) + ", delay up to "
            + ms(options.links.delay_max) + ", append " + std::to_string(core.append_entries_max)
            + ", snapshot after " + std::to_string(core.snapshot_after_bytes) + " bytes, retain "
-           + std::to_string(core.retain_entries) + (core.volatile_log ? ", no store" : ", store")
+           + std::to_string(core.retain_entries) + (options.volatile_log ? ", no store" : ", store")
            + ", durable " + std::to_string(static_cast<int>(options.durable * 100)) + " %"
            + (options.segment_bytes == 0
                   ? ""
@@ -118,8 +118,8 @@ inline void draw_times(run_plan& plan, random_stream random) {
   o.membership.founding_patience = random.between(50ms, 500ms);
   o.membership.seat_retry = random.between(20ms, 200ms);
   o.membership.catch_up_limit = random.between(200ms, 3'000ms);
-  o.membership.suspect_after = o.core.suspect_after;
-  o.membership.election_timeout = o.core.election_timeout_max;
+  o.suspect_after = o.core.suspect_after;
+  o.election_timeout = o.core.election_timeout_max;
   o.membership.presence_every = random.between(50ms, 300ms);
   o.membership.compares_digests = true;
   o.membership.compare_states_every = 7s;
@@ -129,7 +129,7 @@ inline void draw_times(run_plan& plan, random_stream random) {
       = o.core.election_timeout_max + o.membership.presence_every + random.between(200ms, 4'000ms);
   o.rules.evict_after_ms = evict_after / 1ms;
   o.forwarder.suspect_after = o.core.suspect_after;
-  o.forwarder.proof_time = 2 * o.core.election_timeout_max;
+  o.proof_time = 2 * o.core.election_timeout_max;
   o.forwarder.calls.deadline_default = random.between(2s, 15s);
   o.client.attempt_timeout = random.between(100ms, 600ms);
   o.client.calls.deadline_default = o.forwarder.calls.deadline_default;
@@ -140,7 +140,7 @@ inline void draw_times(run_plan& plan, random_stream random) {
       = std::max<interval>(o.membership.founding_patience, o.links.delay_max * 4 + 50ms);
   o.links.straggle_max = o.core.election_timeout_max * (random.chance(0.1) ? 100 : 10);
   o.links.in_order = random.chance(0.5);
-  o.membership.rejoin = random.chance(0.5) ? rejoin_rule::always : rejoin_rule::if_away;
+  o.rejoin = random.chance(0.5) ? rejoin_rule::always : rejoin_rule::if_away;
   if (random.chance(0.3)) // as in the slow profile, a timeout outlasts the pause of another source
     o.puller.backoff_max = o.puller.source_timeout * 2 / 3;
 }
@@ -164,7 +164,7 @@ inline void draw_limits(run_plan& plan, random_stream random) {
   core.snapshot_after_bytes = random.chance(0.7) ? random.between<std::size_t>(1, 4'000) : 1 << 20;
   core.retain_entries = random.between<std::size_t>(0, 32);
   core.retain_bytes_max = random.between<std::size_t>(0, 20'000);
-  core.volatile_log = random.chance(0.5);
+  o.volatile_log = random.chance(0.5);
   o.durable = random.chance(0.4) ? 0.0 : random.chance(0.5) ? 1.0 : 0.5;
   sometimes(o.forwarder.calls.calls_max, 4, 16);
   sometimes(o.client.window, 1, 4);
