@@ -93,7 +93,7 @@ TEST_CASE("it may take over from a listener that leads, once it has caught up wi
     view.commit = commit;
     voter.heard({9}, {.cluster = b.content().cluster, .leader = {9}, .committed = {5}}, view, now,
                 out);
-    voter.pump(view, now, out);
+    voter.pump(view, {o.self.id, o.contacts}, now, out);
     return !out.notices.empty() && out.notices.front().get<lead_alone>().allowed;
   };
   CHECK_FALSE(may_lead_with({19}));

@@ -305,11 +305,11 @@ TEST_CASE("M12: a founder with seeds that was cut off asks as old as it is") {
   outbox out;
   entering it{o};
   it.arrived({.id = {1}, .start = 101, .entered = {2}}, {5});
-  it.pump(instant{1h}, random, nullptr, out); // no contact for an hour
+  it.pump({o->self.id, o->contacts}, instant{1h}, random, nullptr, out); // no contact for an hour
   REQUIRE(out.letters.size() == 1);
   CHECK(out.letters.back().what.is<census_request>());
   CHECK_FALSE(it.heard({8}, census_reply{.cluster = {5}, .leader = {8}, .committed = {900}}));
-  it.pump(instant{1h}, random, nullptr, out);
+  it.pump({o->self.id, o->contacts}, instant{1h}, random, nullptr, out);
   REQUIRE(out.letters.size() == 2);
   CHECK(out.letters.back().what.get<enter_request>().since == log_index{2});
 }
@@ -486,7 +486,7 @@ TEST_CASE("an admitted node believes a removal without proof only after long wit
   node.returned(options->self, {5});
   random_source random{1};
   outbox out;
-  node.pump(now, random, nullptr, out);
+  node.pump({options->self.id, options->contacts}, now, random, nullptr, out);
   const enter_reply of_old_release{.code = errc::removed};
   CHECK_FALSE(node.heard({1}, of_old_release, now + options->entering_patience - 1ms, out));
   CHECK(node.heard({1}, of_old_release, now + options->entering_patience, out));

@@ -33,6 +33,7 @@ struct founder {
   }
 
   std::shared_ptr<const monitor_inputs> options;
+  understudy::seeds seed_list{options->self.id, options->contacts};
   founding_together it;
   understudy::entering entering;
   core_state core;
@@ -64,7 +65,7 @@ public:
     nodes_.emplace(id, std::make_unique<founder>(o, id.value));
     for (auto& [other, node] : nodes_)
       for (const auto& [place, who] : at_)
-        node->it.met({place, who});
+        node->it.forget(node->seed_list.met({place, who}));
     return id.value;
   }
 
@@ -90,7 +91,7 @@ public:
 private:
   void pump(founder& f) {
     outbox out;
-    f.it.pump(f.view(), f.entering, rival, now_, f.random, out);
+    f.it.pump(f.view(), f.seed_list, f.entering, rival, now_, f.random, out);
     for (auto& l : out.letters)
       if (!loses || !loses(f.core.self, l))
         mail_.emplace_back(f.core.self, std::move(l));

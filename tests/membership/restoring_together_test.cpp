@@ -42,7 +42,7 @@ struct node {
   /// Lets the time for one report pass.
   void step() {
     outbox out;
-    it.pump(view, newcomer, rival, now += founder_report_every, out);
+    it.pump(view, seed_list, newcomer, rival, now += founder_report_every, out);
     for (const auto& sent : out.letters)
       report = sent.what.get<restore_report>();
     letters += out.letters.size();
@@ -51,6 +51,8 @@ struct node {
         restored.push_back(again->restore);
   }
 
+  void met(const seed_met& m) { it.forget(seed_list.met(m)); }
+
   void receive(std::optional<restore_report> what) {
     if (what)
       it.heard(what->self.id, *what, now);
@@ -58,6 +60,7 @@ struct node {
   }
 
   std::shared_ptr<const monitor_inputs> options;
+  understudy::seeds seed_list{options->self.id, options->contacts};
   restoring_together it{options};
   entering newcomer{options};
   core_view view = {};
@@ -128,8 +131,8 @@ TEST_CASE("B3: no node restores while a seed is silent, or a node with `found` a
   CHECK(b.it.obstacle().detail.ends_with("may know a cluster"));
   node c{3, "c", monday, {{1}}};
   c.rival = {9};
-  a.it.lost({.who = {2}, .gone = true});
-  a.it.met({{2}, {3}});
+  a.it.forget({2});
+  a.met({{2}, {3}});
   talk(a, c);
   CHECK(c.it.obstacle().code == errc::another_founder);
   CHECK(a.restored.empty());
@@ -156,12 +159,12 @@ TEST_CASE("B1: a delayed vote does not count after the candidate has voted for a
   REQUIRE(before.report->choice == member_id{2});
 
   node after{3, "a", monday, {{2}}}; // the operator has restarted the node with a file
-  b.it.met({{1}, {1}});
-  b.it.met({{1}, {3}});
+  b.met({{1}, {1}});
+  b.met({{1}, {3}});
   talk(after, b);
   REQUIRE(after.restored.size() == 1);
 
-  b.it.met({{1}, {1}}); // the last report of the earlier process arrives only now
+  b.met({{1}, {1}}); // the last report of the earlier process arrives only now
   b.receive(before.report);
   CHECK(b.report->choice == member_id{2});
   CHECK(b.restored.empty());

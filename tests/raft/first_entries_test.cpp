@@ -2,9 +2,9 @@
 #include <understudy/raft/core.hpp>
 #include <understudy/raft/first_entries.hpp>
 
-#include "raft/support/entries.hpp"
-
 #include <doctest/doctest.h>
+
+#include "raft/support/entries.hpp"
 
 #include <cstdint>
 #include <memory>

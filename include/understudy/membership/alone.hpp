@@ -31,17 +31,16 @@ namespace understudy {
 class lone_voter {
 public:
   explicit lone_voter(std::shared_ptr<const monitor_inputs> options)
-      : options_{std::move(options)}, seeds_{options_->contacts},
-        asks_{options_->returning.has_value()},
+      : options_{std::move(options)}, asks_{options_->returning.has_value()},
         may_be_copy_{asks_ && options_->returning->self.address != options_->self.address} {}
 
   /// Asks the other nodes when that is due, and notifies the core when this node may lead.
-  void pump(const core_view& view, instant now, outbox& out) {
+  void pump(const core_view& view, const seeds& seed_list, instant now, outbox& out) {
     if (!asks_ || stopped_by_ || !view.newest.content)
       return;
     if (until_ == instant{})
       until_ = now + patience;
-    const auto silent = places_without_answer();
+    const auto silent = seed_list.silent([&](member_id who) { return answered_.contains(who); });
     const bool waits = votes_alone(view) && (may_be_copy_ || !silent.empty()) && now < until_;
     if (!waits) {
       asks_ = false;
@@ -57,9 +56,6 @@ public:
 
   /// Records that the node's former address has replied, and has no original.
   void has_moved() { may_be_copy_ = false; }
-
-  void met(const seed_met& m) { seeds_.met(m); }
-  void learn(const seed_places& m) { seeds_.learn(m); }
 
   /// Takes a node's reply. This node keeps waiting while another leader of its cluster or a member
   /// with a newer roster replies. In both cases its own log is an old copy, unless it has caught up
@@ -124,17 +120,7 @@ private:
     return !now.joint() && now.voters == std::vector{options_->self.id};
   }
 
-  [[nodiscard]] std::vector<member_id> places_without_answer() const {
-    auto all = seeds_.places();
-    std::erase_if(all, [&](member_id place) {
-      const auto who = seeds_.known_as(place);
-      return who == options_->self.id || answered_.contains(who);
-    });
-    return all;
-  }
-
   std::shared_ptr<const monitor_inputs> options_;
-  seeds seeds_;
   std::set<member_id> answered_ = {}; ///< nodes that replied, and neither lead nor are ahead
   bool asks_;                         ///< has not yet allowed this node to lead
   bool may_be_copy_;                  ///< waits for a reply from its former address

@@ -43,12 +43,12 @@ namespace understudy {
 class entering {
 public:
   explicit entering(std::shared_ptr<const monitor_inputs> options)
-      : options_{std::move(options)}, seeds_{options_->contacts},
-        backoff_{options_->retry, options_->retry_max} {}
+      : options_{std::move(options)}, backoff_{options_->retry, options_->retry_max} {}
 
   /// Asks again when that is due, and reports a long wait. `known` is the newest configuration that
   /// the node has pulled, if any. Its voters may reply when no seed does.
-  void pump(instant now, random_source& random, const configuration* known, outbox& out) {
+  void pump(const seeds& seed_list, instant now, random_source& random, const configuration* known,
+            outbox& out) {
     if (began_ == instant{})
       began_ = now;
     if (accepted_ && now < in_touch_ + options_->entering_patience)
@@ -60,7 +60,7 @@ public:
     if (now >= next_try_)
       hops_ = 0;
     if (now >= next_try_ || follows_) {
-      attempt(known, out);
+      attempt(seed_list, known, out);
       next_try_ = now + backoff_.next(random);
     }
     out.wake(next_try_);
@@ -79,25 +79,16 @@ public:
     out.wake(next_reminder_);
   }
 
-  /// Updates the addresses of a seed. The node asks new addresses immediately.
-  void learn(const seed_places& m) {
-    seeds_.learn(m);
-    next_try_ = {};
-  }
-
-  void met(const seed_met& m) { seeds_.met(m); }
+  /// Makes the next try due at once, because a seed has new addresses.
+  void hurry() { next_try_ = {}; }
 
   /// Records a node's reply. If no seed is a member any more, the cluster is lost. Its members have
   /// restarted without their data before they admitted this node.
-  void saw(member_id from, const census_reply& reply) {
+  void saw(member_id from, const census_reply& reply, const seeds& seed_list) {
     if (accepted_ || !cluster_ || is_from_member(reply))
       return outsiders_.clear();
     outsiders_.insert(from);
-    const bool is_lost = std::ranges::all_of(seeds_.places(), [&](member_id place) {
-      const auto who = seeds_.known_as(place);
-      return who == options_->self.id || outsiders_.contains(who);
-    });
-    if (is_lost)
+    if (seed_list.silent([&](member_id who) { return outsiders_.contains(who); }).empty())
       cluster_ = {}, leader_ = {}, since_ = {}, asked_ = false, detours_ = {};
   }
 
@@ -252,11 +243,7 @@ private:
     if (!complain_at_)
       complain_at_ = now + options_->entering_patience;
     if (now >= *complain_at_) {
-      const auto why = obstacle();
-      out.tell(node_event{.what = node_event::kind::enter_failed,
-                          .who = options_->self.id,
-                          .code = why.code,
-                          .detail = why.detail + "; the node keeps asking"});
+      out.tell(keeps_asking(options_->self.id, obstacle()));
       complain_at_ = now + options_->entering_patience;
       if (!accepted_)
         obstacle_.reset();
@@ -279,7 +266,7 @@ private:
     out.send(whom, enter_request{.cluster = meant(), .newcomer = options_->self, .since = since_});
   }
 
-  void attempt(const configuration* known, outbox& out) {
+  void attempt(const seeds& seed_list, const configuration* known, outbox& out) {
     follows_ = false;
     if (leader_ && tries_ < tries_max) {
       ++tries_;
@@ -289,7 +276,7 @@ private:
     }
     if (leader_)
       silent_ = std::exchange(leader_, {});
-    auto all = seeds_.places();
+    auto all = seed_list.places();
     if (known)
       for (const auto& m : known->members)
         if (has_vote(*known, m.id) && std::ranges::find(all, m.id) == all.end())
@@ -335,7 +322,6 @@ private:
   }
 
   std::shared_ptr<const monitor_inputs> options_;
-  seeds seeds_;
   backoff backoff_;
   cluster_id cluster_ = {};
   std::set<member_id> outsiders_ = {}; ///< non-members that replied after the last member

@@ -84,14 +84,13 @@ private:
 /// Asks the seeds of a founder whether they know a cluster.
 class founding {
 public:
-  explicit founding(std::shared_ptr<const monitor_inputs> options)
-      : options_{std::move(options)}, seeds_{options_->contacts} {}
+  explicit founding(std::shared_ptr<const monitor_inputs> options) : options_{std::move(options)} {}
 
   /// Returns true if the node can found its cluster now. Until then it keeps asking all seeds.
-  [[nodiscard]] bool ready(instant now, outbox& out) {
+  [[nodiscard]] bool ready(const seeds& seed_list, instant now, outbox& out) {
     if (began_ == instant{})
       began_ = now;
-    const auto others = places_of_others();
+    const auto others = places_of_others(seed_list);
     bool all_free = true;
     for (const auto place : others) {
       auto& one = asked_[place];
@@ -102,10 +101,10 @@ public:
     if (const auto named = named_.first(now); named && (!rival || named < rival))
       rival = named;
     const bool goes_first = !rival || options_->self.id < rival;
-    const bool is_alone = !others.empty() || !has_names_ || now - began_ >= names_settle;
+    const bool is_alone = !others.empty() || !seed_list.has_names() || now - began_ >= names_settle;
     if (all_free && goes_first && is_alone && !is_held_)
       return true;
-    complain(rival, now, out);
+    complain(seed_list, rival, now, out);
     out.wake(now + ask_every);
     return false;
   }
@@ -114,8 +113,8 @@ public:
   [[nodiscard]] bool is_held() const { return is_held_; }
 
   /// Ends that wait. Fails unless all seeds have just replied that they know no cluster.
-  [[nodiscard]] expected<void> release(instant now) {
-    if (auto why = silence(now); why.code != errc::none)
+  [[nodiscard]] expected<void> release(const seeds& seed_list, instant now) {
+    if (auto why = silence(seed_list, now); why.code != errc::none)
       return tl::unexpected{std::move(why)};
     if (std::exchange(is_held_, false)) {
       asked_.clear(); // the seeds report other founders only to a founder
@@ -124,45 +123,27 @@ public:
     return {};
   }
 
-  /// Founds the cluster, and returns its id.
-  [[nodiscard]] cluster_id found(random_source& random, outbox& out) const {
-    auto first = first_configuration(*options_, random);
-    const auto id = first.cluster;
-    out.tell(found_cluster{std::move(first)});
-    return id;
-  }
+  /// Drops the replies from a seed's address, because another process runs there now.
+  void replaced(member_id place) { asked_.erase(place); }
 
-  /// Updates the addresses of a seed. The node asks new addresses immediately.
-  void learn(const seed_places& m) {
-    has_names_ = true;
-    seeds_.learn(m);
-  }
+  /// Removes a founder whose process has ended or was replaced.
+  void forget(member_id ended) { rivals_.ended(ended), named_.ended(ended); }
 
-  /// Records the process at a seed. Replies of an earlier process there no longer count.
-  void met(const seed_met& m) {
-    if (const auto before = seeds_.met(m)) {
-      forget(before);
-      asked_.erase(m.contact);
-    }
-  }
-
-  /// Drops the last reply of `what.who` after its connection broke, because it may be out of date.
-  void lost(const peer_lost& what) {
+  /// Drops the last reply of `who` after its connection broke, because it may be out of date.
+  void lost(member_id who, const seeds& seed_list) {
     for (auto& [place, one] : asked_)
-      if (place == what.who || seeds_.known_as(place) == what.who)
+      if (place == who || seed_list.known_as(place) == who)
         one = {};
-    if (what.gone)
-      forget(what.who);
   }
 
   /// Takes a reply from a node without a cluster, or with a cluster that is not confirmed yet.
-  void heard(member_id from, const census_reply& reply, instant now) {
+  void heard(member_id from, const census_reply& reply, const seeds& seed_list, instant now) {
     if (reply.founding)
       rivals_.heard_of(from, now);
     if (!reply.cluster && reply.leader && reply.leader != options_->self.id)
       named_.heard_of(reply.leader, now); // another founder asks the same seed
     for (auto& [place, one] : asked_) {
-      if ((place != from && seeds_.known_as(place) != from) || one.asked == instant{})
+      if ((place != from && seed_list.known_as(place) != from) || one.asked == instant{})
         continue;
       one.answered = std::exchange(one.asked, instant{});
       if (reply.cluster)
@@ -182,15 +163,16 @@ public:
 
   /// Reports the new cluster for a while to seeds outside it, because they may not know the
   /// founder's address.
-  void announce(const configuration& cluster, const census_reply& what, instant now, outbox& out) {
+  void announce(const configuration& cluster, const census_reply& what, const seeds& seed_list,
+                instant now, outbox& out) {
     if (until_ == instant{})
       until_ = now + announced_for;
     if (now >= until_)
       return;
     if (now >= next_) {
       next_ = now + ask_again;
-      for (const auto place : seeds_.places())
-        if (!find(cluster, seeds_.known_as(place)))
+      for (const auto place : seed_list.places())
+        if (!find(cluster, seed_list.known_as(place)))
           out.send(place, what);
     }
     out.wake(next_);
@@ -217,21 +199,13 @@ private:
   static constexpr interval names_settle = std::chrono::seconds{3};
 
   /// Returns the addresses of the seeds, without this node's own.
-  [[nodiscard]] std::vector<member_id> places_of_others() const {
-    auto all = seeds_.places();
-    std::erase_if(all,
-                  [&](member_id place) { return seeds_.known_as(place) == options_->self.id; });
-    return all;
+  [[nodiscard]] static std::vector<member_id> places_of_others(const seeds& seed_list) {
+    return seed_list.silent([](member_id) { return false; });
   }
 
   /// Returns true if the last reply still counts.
   [[nodiscard]] static bool is_free(const question& one, instant now) {
     return one.answered != instant{} && now - one.answered <= answer_lasts;
-  }
-
-  void forget(member_id ended) {
-    rivals_.ended(ended);
-    named_.ended(ended);
   }
 
   void ask(member_id place, question& one, instant now, outbox& out) const {
@@ -245,9 +219,9 @@ private:
   }
 
   /// Emits an event with the reason for the wait, each time it has lasted long.
-  void complain(member_id rival, instant now, outbox& out) {
+  void complain(const seeds& seed_list, member_id rival, instant now, outbox& out) {
     if (is_held_)
-      obstacle_ = detail::awaited_bootstrap(silence(now));
+      obstacle_ = detail::awaited_bootstrap(silence(seed_list, now));
     if (complain_at_ == instant{})
       complain_at_ = now + options_->founding_patience;
     if (now < complain_at_)
@@ -258,16 +232,13 @@ private:
                       ? failure{errc::another_founder,
                                 "member " + std::to_string(rival.value)
                                     + " was also started with `found`, and founds the cluster"}
-                      : failure{errc::no_seed_answers, silence(now).detail};
-    out.tell(node_event{.what = node_event::kind::enter_failed,
-                        .who = options_->self.id,
-                        .code = obstacle_.code,
-                        .detail = obstacle_.detail + "; the node keeps asking"});
+                      : failure{errc::no_seed_answers, silence(seed_list, now).detail};
+    out.tell(keeps_asking(options_->self.id, obstacle_));
   }
 
   /// Counts the seeds without a current reply. The code is `none` if there are none.
-  [[nodiscard]] failure silence(instant now) const {
-    const auto others = places_of_others();
+  [[nodiscard]] failure silence(const seeds& seed_list, instant now) const {
+    const auto others = places_of_others(seed_list);
     const auto count = std::ranges::count_if(others, [&](member_id place) {
       const auto found = asked_.find(place);
       return found == asked_.end() || !is_free(found->second, now);
@@ -279,11 +250,9 @@ private:
   }
 
   std::shared_ptr<const monitor_inputs> options_;
-  seeds seeds_;
   std::map<member_id, question> asked_; ///< by seed
   rival_founders rivals_;
   rival_founders named_; ///< founders that seeds have reported
-  bool has_names_ = false;
   bool is_held_ = options_->awaits_bootstrap;
   instant began_ = {};
   instant complain_at_ = {};

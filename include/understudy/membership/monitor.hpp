@@ -21,13 +21,10 @@
 #include <understudy/membership/administration/state_watch.hpp>
 #include <understudy/membership/administration/version_watch.hpp>
 #include <understudy/membership/admission.hpp>
-#include <understudy/membership/alone.hpp>
-#include <understudy/membership/entering.hpp>
+#include <understudy/membership/bootstrapper.hpp>
 #include <understudy/membership/entering/reentry.hpp>
 #include <understudy/membership/entering/relaying.hpp>
 #include <understudy/membership/entering/reminders.hpp>
-#include <understudy/membership/founding.hpp>
-#include <understudy/membership/founding/founding_together.hpp>
 #include <understudy/membership/journal.hpp>
 #include <understudy/membership/leader_probe.hpp>
 #include <understudy/membership/leadership.hpp>
@@ -38,7 +35,6 @@
 #include <understudy/membership/leaving/shutdowns.hpp>
 #include <understudy/membership/monitor_context.hpp>
 #include <understudy/membership/option_checks.hpp>
-#include <understudy/membership/restoring_together.hpp>
 #include <understudy/membership/seating.hpp>
 #include <understudy/membership/seats/leader_zone.hpp>
 #include <understudy/membership/seats/silences.hpp>
@@ -51,40 +47,12 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <ostream>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
 
 namespace understudy {
-
-/// The membership state of a node.
-enum class membership : std::uint8_t {
-  founding = 0, ///< started with `found` set, and has not founded a cluster yet
-  entering = 1, ///< asks for admission, or catches up to the entry that admitted it
-  member = 2,   ///< is in a committed roster
-  failed = 3,   ///< cannot found or enter, or was evicted; a restart may succeed
-};
-
-[[nodiscard]] constexpr std::string_view to_string(membership state) {
-  switch (state) {
-  case membership::founding:
-    return "founding";
-  case membership::entering:
-    return "entering";
-  case membership::member:
-    return "member";
-  case membership::failed:
-    return "failed";
-  }
-  return "unlisted";
-}
-
-inline std::ostream& operator<<(std::ostream& out, membership m) {
-  return out << to_string(m);
-}
 
 /// The status of the membership monitor.
 struct membership_status {
@@ -116,16 +84,10 @@ public:
   /// `options` must be valid. A founder's cluster id and all jitter come from `random`.
   monitor(monitor_inputs options, random_source random)
       : options_{std::make_shared<const monitor_inputs>(std::move(options))}, random_{random},
-        founding_{options_}, together_{options_}, restoring_{options_}, alone_{options_},
-        entering_{options_}, asker_{options_}, admin_{options_}, requests_{options_},
-        leaver_{options_}, settings_watch_{options_}, version_watch_{options_},
-        tickets_{random_.next() >> 1}, mark_{options_->self.id, options_->returning.has_value()} {
+        asker_{options_}, admin_{options_}, requests_{options_}, leaver_{options_},
+        settings_watch_{options_}, version_watch_{options_}, tickets_{random_.next() >> 1},
+        mark_{options_->self.id, options_->returning.has_value()} {
     UNDERSTUDY_ASSERT(complaints(*options_).empty(), "options are validated before the start");
-    state_ = options_->returning ? membership::member
-             : options_->found   ? membership::founding
-                                 : membership::entering;
-    if (const auto& own = options_->returning)
-      entering_.returned(own->self, own->cluster);
   }
 
   // -- from other nodes ------------------------------------------------------------------------
@@ -134,31 +96,23 @@ public:
     if (from == options_->self.id)
       return;
     if (what.founding)
-      founding_.met(from, now);
+      start_.met_founder(from, now);
     silent_.probed(from, now);
-    out.send(from, census(what.founding, now));
+    out.send(from, start_.census(what.founding, is_member(), context_at(now, out)));
   }
 
   void on(member_id from, census_reply& what, instant now, outbox& out) {
     probe_.heard(from, what, view_, now);
     note_lag(from, what, now);
-    if (options_->returning || founded_)
-      alone_.heard(from, what, view_, now, out);
-    entering_.saw(from, what);
-    if (what.founding || (undecided() && !is_from_member(what))) // the cluster may be lost
-      return founding_.heard(from, what, now);
-    if (undecided())
-      state_ = membership::entering; // a member replied, so the cluster exists
-    else if (may_ask_seeds())
-      give_up(entering_.heard(from, what), out);
+    give_up(start_.heard(from, what, leaver_.has_begun(), context_at(now, out)), out);
   }
 
   void on(member_id from, founding_report& what, instant now, outbox&) {
-    together_.heard(from, what, now);
+    start_.heard(from, what, now);
   }
 
   void on(member_id from, restore_report& what, instant now, outbox&) {
-    restoring_.heard(from, what, now);
+    start_.heard(from, what, now);
   }
 
   void on(member_id from, enter_request& what, instant now, outbox& out) {
@@ -177,7 +131,7 @@ public:
           = detail::declared_version(what.newcomer, options_->types.structures,
                                      *view_.newest.content);
     if (!is_member())
-      out.send(from, enter_reply{.code = errc::not_leader, .leader = entering_.leader()});
+      out.send(from, enter_reply{.code = errc::not_leader, .leader = start_.newcomer().leader()});
     else if (!is_marked_voter(*view_.committed.content, from))
       admission::request(what, leadership_ ? &leadership_->newcomers() : nullptr, view_, tickets_,
                          out);
@@ -186,15 +140,10 @@ public:
   }
 
   void on(member_id from, enter_reply& what, instant now, outbox& out) {
-    if (!may_ask_seeds())
+    if (!start_.may_ask_seeds(leaver_.has_begun()))
       return;
-    if (state_ == membership::entering && what.code == errc::none && what.roster.content)
-      if (const auto good = detail::check_build(options_->types, options_->self.machine_version,
-                                                *what.roster.content);
-          !good)
-        return give_up(good.error(), out);
-    const auto why = entering_.heard(from, what, now, out);
-    if (!why || state_ == membership::entering)
+    const auto why = start_.heard(from, what, now, out);
+    if (!why || start_.state() == membership::entering)
       return give_up(why, out);
     note_eviction(*why, now, out);
   }
@@ -292,22 +241,17 @@ public:
 
   void on(state_digested& what, instant now, outbox&) { states_.take(what.state, now); }
 
-  void on(seed_met& m, instant, outbox&) {
-    founding_.met(m), together_.met(m), restoring_.met(m), entering_.met(m), alone_.met(m);
-  }
-  void on(seed_places& m, instant, outbox&) {
-    founding_.learn(m), together_.learn(m), restoring_.learn(m), entering_.learn(m),
-        alone_.learn(m);
-  }
-  void on(cluster_met& what, instant, outbox& out) { alone_.met(what, view_, out); }
+  void on(seed_met& m, instant, outbox&) { start_.met(m); }
+  void on(seed_places& m, instant, outbox&) { start_.learn(m); }
+  void on(cluster_met& what, instant, outbox& out) { start_.met(what, view_, out); }
   void on(seed_refused& m, instant now, outbox&) {
-    entering_.refused(m.why);
+    start_.refused(m.why);
     if (m.why.code == errc::version_unsupported)
       refusal_ = {m.why, now + options_->entering_patience};
   }
   void on(peer_reached& m, instant, outbox&) {
     if (m.who == options_->self.id)
-      alone_.has_moved();
+      start_.has_moved();
     else if (leadership_)
       leadership_->reached(m, view_);
   }
@@ -321,10 +265,7 @@ public:
     leaver_.lost(what.who, view_, now);
     signs_.lost(what, now);
     ends_.lost(what, view_, now);
-    founding_.lost(what);
-    together_.lost(what);
-    restoring_.lost(what);
-    entering_.lost(what.who);
+    start_.lost(what);
     for (auto& p : view_.peers)
       if (p.id == what.who)
         p.caught_up = p.in_contact = false;
@@ -333,8 +274,8 @@ public:
   // -- from the driver -------------------------------------------------------------------------
 
   void on(local_order& what, instant now, outbox& out) {
-    if (state_ == membership::failed)
-      out.tell(order_done{what.id, tl::unexpected{failure_}});
+    if (start_.state() == membership::failed)
+      out.tell(order_done{what.id, tl::unexpected{start_.reason()}});
     else if (leaver_.step() == leave_step::ended)
       out.tell(order_done{what.id, fail(errc::stopped, "this node has stopped: use another node")});
     else
@@ -349,18 +290,7 @@ public:
 
   /// Takes an operator's request to found the cluster, which the next `settle` begins. Fails with
   /// `no_seed_answers` while a node is missing, and with another code if waiting cannot help.
-  [[nodiscard]] expected<void> bootstrap() {
-    if (known_cluster() || options_->cluster || (options_->found && !undecided()))
-      return fail(errc::cluster_exists, "a cluster exists already");
-    if (undecided())
-      return founding_.release(settled_);
-    if (restoring_.active())
-      return fail(errc::rejected, "the nodes restore a backup: " + restoring_.obstacle().detail);
-    if (options_->expect == 0)
-      return fail(errc::rejected, "this node only joins; ask a node with --found or --expect");
-    return together_.active() ? together_.release()
-                              : fail(errc::no_seed_answers, "the node is starting");
-  }
+  [[nodiscard]] expected<void> bootstrap() { return start_.release(view_, settled_); }
 
   void on(calls_drained&, instant, outbox&) { leaver_.drained(), reentry_.drained(); }
   void wake(instant, outbox&) {}
@@ -372,21 +302,10 @@ public:
     if (leadership_ && is_member() && std::exchange(inherited_in_, view_.term) != view_.term)
       silences_.hand_on(*view_.committed.content, signs_);
     const auto s = context_at(now, out);
-    if (undecided() && !leaver_.has_begun() && founding_.ready(now, out))
-      founded_ = founding_.found(random_, out);
-    restoring_.pump(view_, entering_, founding_.rival(now), now, out);
-    if (!restoring_.active())
-      together_.pump(view_, entering_, founding_.rival(now), now, random_, out);
-    alone_.pump(view_, now, out);
-    if (founded_ && is_member() && view_.leads && !options_->contacts.empty())
-      founding_.announce(*view_.committed.content, census(false, now), now, out);
-    if (may_ask_seeds()) {
-      entering_.in_touch(view_.leader_known);
-      entering_.pump(now, random_, view_.newest.content.get(), out);
-    }
+    start_.pump(s, is_member(), leaver_.has_begun(), random_);
     leaver_.pump(s, requests_, silences_, is_outside(), mark_.has_left_before());
-    if (state_ == membership::failed && !leaver_.has_begun())
-      reentry_.pump(s, known_cluster());
+    if (start_.state() == membership::failed && !leaver_.has_begun())
+      reentry_.pump(s, start_.known_cluster(view_));
     reminders_.address_to(view_.leads ? member_id{} : leader());
     if (is_member()) {
       probe_.pump(s, reminders_);
@@ -414,10 +333,10 @@ public:
       if (!predecessor_.is_over())
         predecessor_.pump(*options_, s, silences_.voters_of(*view_.committed.content));
       lag_.update(view_.leads ? view_.last.index : view_.applied, now);
-    } else if (may_ask_seeds()) {
-      entering_.remind_through_voters(presence_pause(), now, out);
+    } else if (start_.may_ask_seeds(leaver_.has_begun())) {
+      start_.remind_through_voters(presence_pause(), now, out);
     }
-    if (is_member() || entering_.accepted())
+    if (is_member() || start_.newcomer().accepted())
       reminders_.repeat(reminder::of_presence, presence_pause(), links_.report(s.self), s);
     requests_.pump(s, admin_, probe_.relay());
     admin_.pump(s);
@@ -426,7 +345,9 @@ public:
 
   // -- for status ------------------------------------------------------------------------------
   [[nodiscard]] membership_status status() const {
-    membership_status result{.state = state_, .obstacle = failure_, .leaving = leaver_.step()};
+    membership_status result{.state = start_.state(),
+                             .obstacle = start_.obstacle(leaver_.has_begun()),
+                             .leaving = leaver_.step()};
     if (settled_ != instant{}) // a monitor that a part has replaced never runs
       result.cut_off = probe_.is_cut_off(settled_);
     result.heeds_predecessor = settled_ != instant{} && !predecessor_.is_over();
@@ -442,16 +363,6 @@ public:
     result.relay = probe_.relay();
     if (leadership_)
       result.plan = leadership_->plan();
-    if (undecided())
-      result.obstacle = founding_.obstacle();
-    if (may_ask_seeds() && entering_.is_kept_out())
-      result.obstacle = entering_.obstacle();
-    if (together_.active())
-      result.obstacle = together_.obstacle();
-    if (restoring_.active())
-      result.obstacle = restoring_.obstacle();
-    if (alone_.obstacle().code != errc::none)
-      result.obstacle = alone_.obstacle();
     return result;
   }
 
@@ -513,7 +424,8 @@ private:
   void on_relayed(member_id via, member_id from, census_request&, instant now, outbox& out) {
     signs_.saw_relayed(from, now, 2 * options_->election_timeout);
     silent_.probed(from, now);
-    out.send(via, relayed{.peer = from, .what = census(false, now)});
+    out.send(via, relayed{.peer = from,
+                          .what = start_.census(false, is_member(), context_at(now, out))});
   }
 
   void on_relayed(member_id via, member_id from, census_reply& what, instant now, outbox&) {
@@ -551,20 +463,12 @@ private:
       lag_.leader_applied(what.applied, now);
   }
 
-  /// Returns true if the node was started with `found` set, and has neither founded nor given up.
-  [[nodiscard]] bool undecided() const { return state_ == membership::founding && !founded_; }
-
-  /// Returns true for a newcomer, and for a member, which may lose contact with its cluster.
-  [[nodiscard]] bool may_ask_seeds() const {
-    return !leaver_.has_begun() && (state_ == membership::entering || state_ == membership::member);
-  }
-
   /// Returns true if this node's copy of the committed roster lists it. The node never acts on
   /// configurations from before its own entry (B5).
   ///
   /// An evicted node may still vote and even lead. It counts as a member until the roster drops it.
   [[nodiscard]] bool is_member() const {
-    return (state_ != membership::failed || sent_away_) && is_listed();
+    return (start_.state() != membership::failed || sent_away_) && is_listed();
   }
 
   [[nodiscard]] bool is_listed() const {
@@ -573,22 +477,21 @@ private:
 
   /// Returns true if this node is neither in the roster nor about to appear in it.
   [[nodiscard]] bool is_outside() const {
-    const bool expected = founded_ || entering_.accepted();
-    return !is_listed() && (has_been_listed() || !expected);
+    return !is_listed() && (has_been_listed() || !start_.is_expected());
   }
 
   /// Returns true if this node's log has reached or passed a committed roster that lists it. A slow
   /// newcomer may have been evicted in the meantime.
   [[nodiscard]] bool has_been_listed() const {
     return shown_
-           || (entering_.accepted() && view_.committed.content
-               && view_.committed.index >= entering_.accepted_at());
+           || (start_.newcomer().accepted() && view_.committed.content
+               && view_.committed.index >= start_.newcomer().accepted_at());
   }
 
   /// Returns the receiver of reminders. Until this node knows a leader or its log lists it, that
   /// is the leader that admitted it.
   [[nodiscard]] member_id leader() const {
-    return view_.leader || is_listed() ? view_.leader : entering_.leader();
+    return view_.leader || is_listed() ? view_.leader : start_.newcomer().leader();
   }
 
   /// Returns the time between heartbeats to the leader, which may otherwise receive nothing from a
@@ -606,34 +509,6 @@ private:
     return {options_->self.id, view_, signs_, now, tickets_, journal_, out};
   }
 
-  /// Returns any cluster that this node knows. A founder must learn of it, even if this node is not
-  /// a member yet.
-  [[nodiscard]] cluster_id known_cluster() const {
-    for (const auto& known : {view_.committed.content, view_.newest.content})
-      if (known)
-        return known->cluster;
-    return founded_ ? founded_ : entering_.cluster();
-  }
-
-  /// Returns the reply to a `census_request`.
-  ///
-  /// A cluster whose first entry is not committed may still vanish, if its founder restarts and
-  /// founds another cluster. Only founders receive its id, with `founding` set, and they wait.
-  [[nodiscard]] census_reply census(bool for_founder, instant now) {
-    const bool may_vanish
-        = !view_.committed.content && (founded_ || (together_.active() && view_.newest.content));
-    census_reply reply{.cluster = !may_vanish || for_founder ? known_cluster() : cluster_id{},
-                       .founding = (undecided() && !founding_.is_held())
-                                   || (may_vanish && (founded_ || for_founder))};
-    if (is_member())
-      describe_cluster(view_, reply);
-    else if (!reply.cluster)
-      reply.leader = founding_.rival(now);
-    else if (state_ == membership::entering)
-      reply.leader = entering_.leader();
-    return reply;
-  }
-
   /// Checks the committed roster for a removal that this node did not request.
   void check_own_membership(instant now, outbox& out) {
     if (has_been_listed() && !leaver_.has_begun())
@@ -647,19 +522,18 @@ private:
       announce_end(node_event::kind::evicted, view_.committed.index, why,
                    reentry_.decide(view_, true), out);
     }
-    if (view_.leads || state_ == membership::failed)
+    if (view_.leads || start_.state() == membership::failed)
       return; // a leader has to transfer leadership first
-    state_ = membership::failed;
-    failure_ = why;
+    start_.give_up(why);
     requests_.abandon(why, context_at(now, out));
   }
 
   void give_up(const std::optional<failure>& why, outbox& out) {
     if (!why)
       return;
-    state_ = membership::failed;
-    failure_ = *why;
-    const bool again = why->code == errc::removed && reentry_.decide(view_, entering_.accepted());
+    start_.give_up(*why);
+    const bool again
+        = why->code == errc::removed && reentry_.decide(view_, start_.newcomer().accepted());
     if (again)
       out.tell(understudy::sent_away{why->leader});
     announce_end(node_event::kind::enter_failed, {}, *why, again, out);
@@ -679,25 +553,16 @@ private:
 
   /// Handles the first committed roster that lists this node.
   void arrive(outbox& out) {
-    const auto& known = *view_.committed.content;
-    const auto* self = find(known, options_->self.id);
-    if (state_ == membership::entering && !entering_.accepted()) // the reply was lost
-      out.tell(entered_cluster{
-          .cluster = known.cluster, .entered = self->entered, .roster = view_.committed});
-    entering_.arrived(*self, known.cluster);
+    const auto* self = find(*view_.committed.content, options_->self.id);
+    start_.arrived(*self, view_.committed, out);
     shown_ = true;
-    state_ = membership::member;
     out.tell(
         node_event{.what = node_event::kind::entered, .who = self->id, .index = self->entered});
   }
 
   std::shared_ptr<const monitor_inputs> options_;
   random_source random_;
-  founding founding_;
-  founding_together together_;
-  restoring_together restoring_;
-  lone_voter alone_;
-  entering entering_;
+  bootstrapper start_{options_};
   seat_asker asker_;
   std::optional<leadership> leadership_ = {}; ///< set while this node leads
   reminders reminders_ = {};
@@ -727,10 +592,7 @@ private:
   class journal journal_ = {};
   instant settled_ = {};
   core_view view_ = {};
-  membership state_ = membership::entering;
-  failure failure_ = {};
   std::pair<failure, instant> refusal_ = {}; ///< see `membership_status`, and when it expires
-  cluster_id founded_ = {};                  ///< the cluster that this node founded
   bool shown_ = false;                       ///< the committed roster has shown this node
   bool sent_away_ = false; ///< this node has learned that it was evicted or removed
 };

@@ -44,9 +44,7 @@ public:
              .restores = options_->restore.has_value(),
              .offer = options_->restore.value_or(backup_offer{})} {}
 
-  void learn(const seed_places& m) { others_.learn(m); }
-  void met(const seed_met& m) { others_.met(m); }
-  void lost(const peer_lost& what) { others_.lost(what); }
+  void forget(member_id ended) { others_.forget(ended); }
 
   /// Takes the report of another node. An older report of the same node has no effect.
   void heard(member_id from, restore_report& what, instant now) {
@@ -56,7 +54,8 @@ public:
 
   /// Takes the next step, unless the node knows a cluster. `rival` is a node with `found` that has
   /// asked this node recently.
-  void pump(const core_view& view, entering& entering, member_id rival, instant now, outbox& out) {
+  void pump(const core_view& view, const seeds& seed_list, entering& entering, member_id rival,
+            instant now, outbox& out) {
     if (has_won_)
       return;
     others_.expire(now);
@@ -64,14 +63,14 @@ public:
               && (own_.restores || !others_.all([](const auto& r) { return !r.restores; }));
     if (!active_)
       return vote_for(nullptr);
-    const auto chosen = choose(rival);
+    const auto chosen = choose(seed_list, rival);
     vote_for(chosen.value_or(nullptr));
     obstacle_ = chosen ? failure{errc::no_leader, awaited_ + " is about to restore the backup"}
                        : chosen.error();
     entering.refused(obstacle_);
     if (has_all_votes())
       return win(out);
-    report(now, out);
+    report(seed_list, now, out);
     out.wake(next_);
   }
 
@@ -83,12 +82,13 @@ public:
 
 private:
   /// Returns the report of the node that should restore, or the reason why no node may.
-  [[nodiscard]] expected<const restore_report*> choose(member_id rival) const {
+  [[nodiscard]] expected<const restore_report*> choose(const seeds& seed_list,
+                                                       member_id rival) const {
     std::vector<const restore_report*> all{&own_};
     for (const auto& [id, one] : others_)
       all.push_back(&one.last);
     std::ranges::sort(all, {}, [](const restore_report* r) { return r->self.name; });
-    if (auto why = others_.what_is_missing(own_.expect, true); why.code != errc::none) {
+    if (auto why = others_.what_is_missing(seed_list, own_.expect, true); why.code != errc::none) {
       const auto is_awaited = [&](const restore_report* r) { return r->self.name == awaited_; };
       if (!awaited_.empty() && std::ranges::none_of(all, is_awaited))
         why.detail += "; " + awaited_ + " was chosen to restore the backup, and may still do so";
@@ -149,14 +149,14 @@ private:
     out.tell(enter_again{.restore = own_.offer.backup});
   }
 
-  void report(instant now, outbox& out) {
+  void report(const seeds& seed_list, instant now, outbox& out) {
     if (now < next_)
       return;
     next_ = now + founder_report_every;
     ++own_.number;
     for (const auto& [id, one] : others_)
       out.send(id, own_);
-    for (const auto place : others_.silent_seeds())
+    for (const auto place : others_.silent_seeds(seed_list))
       out.send(place, own_);
   }
 

@@ -18,7 +18,8 @@ namespace understudy {
 /// there.
 class seeds {
 public:
-  explicit seeds(std::vector<member_id> contacts) : contacts_{std::move(contacts)} {}
+  seeds(member_id self, std::vector<member_id> contacts)
+      : self_{self}, contacts_{std::move(contacts)} {}
 
   /// Records the addresses that the name of a seed resolves to.
   void learn(const seed_places& m) { places_[m.contact] = m.places; }
@@ -52,10 +53,30 @@ public:
     return all;
   }
 
+  /// Returns the places of other nodes, without those whose process `has_replied`.
+  template <class Check> [[nodiscard]] std::vector<member_id> silent(Check has_replied) const {
+    auto all = places();
+    std::erase_if(all,
+                  [&](member_id at) { return known_as(at) == self_ || has_replied(known_as(at)); });
+    return all;
+  }
+
+  /// Returns true once a name has been looked up.
+  [[nodiscard]] bool has_names() const { return !places_.empty(); }
+
 private:
+  member_id self_;
   std::vector<member_id> contacts_;
   std::map<member_id, std::vector<member_id>> places_;
   std::map<member_id, member_id> names_; ///< by place
 };
+
+/// Returns the event of a node that still waits for its cluster.
+[[nodiscard]] inline node_event keeps_asking(member_id self, const failure& why) {
+  return {.what = node_event::kind::enter_failed,
+          .who = self,
+          .code = why.code,
+          .detail = why.detail + "; the node keeps asking"};
+}
 
 } // namespace understudy

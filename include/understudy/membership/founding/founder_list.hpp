@@ -6,7 +6,6 @@
 /// are among them.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/membership/entering/seeds.hpp>
 #include <understudy/membership/options.hpp>
@@ -36,17 +35,10 @@ inline constexpr interval founder_report_every = std::chrono::milliseconds{200};
 template <class Report> class founder_list {
 public:
   explicit founder_list(std::shared_ptr<const monitor_inputs> options)
-      : options_{std::move(options)}, seeds_{options_->contacts} {}
+      : options_{std::move(options)} {}
 
-  void learn(const seed_places& m) { seeds_.learn(m); }
-
-  /// Records the process at a seed. An earlier process there no longer counts.
-  void met(const seed_met& m) { others_.erase(seeds_.met(m)); }
-
-  void lost(const peer_lost& what) {
-    if (what.gone)
-      others_.erase(what.who);
-  }
+  /// Removes a node whose process has ended or was replaced.
+  void forget(member_id ended) { others_.erase(ended); }
 
   /// Keeps a report, unless it describes another node than its sender or the list is full.
   void record(member_id from, Report what, instant now) {
@@ -75,18 +67,14 @@ public:
   }
 
   /// Returns the addresses of seeds that belong neither to this node nor to a node in the list.
-  [[nodiscard]] std::vector<member_id> silent_seeds() const {
-    auto places = seeds_.places();
-    std::erase_if(places, [&](member_id place) {
-      const auto who = seeds_.known_as(place);
-      return who == options_->self.id || others_.contains(who);
-    });
-    return places;
+  [[nodiscard]] std::vector<member_id> silent_seeds(const seeds& seed_list) const {
+    return seed_list.silent([&](member_id who) { return others_.contains(who); });
   }
 
   /// Returns no error if this node and the nodes in the list are exactly the `expect` nodes. With
   /// `needs_seeds`, each seed must be one of them.
-  [[nodiscard]] failure what_is_missing(std::size_t expect, bool needs_seeds) const {
+  [[nodiscard]] failure what_is_missing(const seeds& seed_list, std::size_t expect,
+                                        bool needs_seeds) const {
     const auto wanted = std::to_string(expect);
     std::vector<std::string> names{options_->self.name};
     for (const auto& [id, one] : others_) {
@@ -107,7 +95,7 @@ public:
     if (names.size() < expect)
       return {errc::no_seed_answers,
               count + " of " + wanted + " expected nodes are here: " + listed(names)};
-    if (const auto silent = silent_seeds().size(); silent > 0 && needs_seeds)
+    if (const auto silent = silent_seeds(seed_list).size(); silent > 0 && needs_seeds)
       return {errc::no_seed_answers, std::to_string(silent)
                                          + " seed addresses belong to none of the " + wanted
                                          + " expected nodes, and may know a cluster"};
@@ -131,7 +119,6 @@ private:
   }
 
   std::shared_ptr<const monitor_inputs> options_;
-  seeds seeds_;
   std::map<member_id, founder> others_;
 };
 

@@ -44,9 +44,7 @@ public:
   explicit founding_together(std::shared_ptr<const monitor_inputs> options)
       : options_{std::move(options)}, others_{options_} {}
 
-  void learn(const seed_places& m) { others_.learn(m); }
-  void met(const seed_met& m) { others_.met(m); }
-  void lost(const peer_lost& what) { others_.lost(what); }
+  void forget(member_id ended) { others_.forget(ended); }
 
   /// Takes the report of another founder. An older report of the same node has no effect.
   void heard(member_id from, founding_report& what, instant now) {
@@ -61,8 +59,8 @@ public:
 
   /// Takes the next step, unless the node can enter a cluster. `rival` is a node with `found` that
   /// has asked this node recently.
-  void pump(const core_view& view, entering& entering, member_id rival, instant now,
-            random_source& random, outbox& out) {
+  void pump(const core_view& view, const seeds& seed_list, entering& entering, member_id rival,
+            instant now, random_source& random, outbox& out) {
     const auto& stored = view.newest.content;
     const auto* self = stored ? find(*stored, options_->self.id) : nullptr;
     expect_ = stored ? stored->members.size() : options_->expect;
@@ -74,7 +72,7 @@ public:
     if (self && !entering.accepted()) // its place is in its log, as after a restart
       entering.returned(*self, stored->cluster);
     others_.expire(now);
-    obstacle_ = what_is_missing(self != nullptr);
+    obstacle_ = what_is_missing(seed_list, self != nullptr);
     own_.bootstraps = own_.bootstraps || stored
                       || !others_.all([](const founding_report& r) { return !r.bootstraps; });
     if (options_->awaits_bootstrap && !own_.bootstraps)
@@ -86,15 +84,15 @@ public:
                    "all " + of_expected() + " expected nodes are here, and found their cluster"};
       proceed(view, rival, random, out);
     }
-    report(view, now, out);
+    report(view, seed_list, now, out);
     entering.refused(obstacle_);
     complain(self != nullptr, now, out);
     out.wake(next_);
   }
 
   /// Takes an operator's request. Fails unless exactly the expected nodes are here.
-  [[nodiscard]] expected<void> release() {
-    if (auto why = what_is_missing(false); why.code != errc::none)
+  [[nodiscard]] expected<void> release(const seeds& seed_list) {
+    if (auto why = what_is_missing(seed_list, false); why.code != errc::none)
       return tl::unexpected{std::move(why)};
     own_.bootstraps = true;
     return {};
@@ -111,8 +109,8 @@ private:
 
   /// Returns why the nodes cannot found a cluster; no error if exactly the expected nodes are here.
   /// A node that has stored a configuration need not ask again whether a seed knows a cluster.
-  [[nodiscard]] failure what_is_missing(bool has_stored) const {
-    if (auto why = others_.what_is_missing(expect_, !has_stored); why.code != errc::none)
+  [[nodiscard]] failure what_is_missing(const seeds& seed_list, bool has_stored) const {
+    if (auto why = others_.what_is_missing(seed_list, expect_, !has_stored); why.code != errc::none)
       return why;
     for (const auto& [id, one] : others_)
       if (one.last.seen != expect_)
@@ -132,10 +130,7 @@ private:
     if (now < complain_at_)
       return;
     complain_at_ = now + options_->entering_patience;
-    out.tell(node_event{.what = node_event::kind::enter_failed,
-                        .who = options_->self.id,
-                        .code = obstacle_.code,
-                        .detail = obstacle_.detail + "; the node keeps asking"});
+    out.tell(keeps_asking(options_->self.id, obstacle_));
   }
 
   // -- as a member --------------------------------------------------------------------------------
@@ -222,7 +217,7 @@ private:
 
   /// Reports this node's state to all seeds and founders: immediately if it has changed, and again
   /// from time to time.
-  void report(const core_view& view, instant now, outbox& out) {
+  void report(const core_view& view, const seeds& seed_list, instant now, outbox& out) {
     if (view.founding.stored) {
       const auto vote = own_vote(view);
       const bool claims = claim_ == view.term && vote.vote == options_->self.id;
@@ -242,7 +237,7 @@ private:
     own_.self = options_->self;
     for (const auto& [id, one] : others_)
       send_to(id, one.last.stored, out);
-    for (const auto place : others_.silent_seeds())
+    for (const auto place : others_.silent_seeds(seed_list))
       send_to(place, {}, out);
   }
 
