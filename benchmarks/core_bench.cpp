@@ -7,9 +7,9 @@
 //   copies/N     a memcpy of the same bytes into each of three logs
 //   each         the time for one entry
 
-#include <understudy/core/log/payload_pool.hpp>
-#include <understudy/core/routing.hpp>
-#include <understudy/raft/core.hpp>
+#include <understudy/detail/base/core/log/payload_pool.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 
 #include <benchmark/benchmark.h>
 

@@ -15,7 +15,7 @@
 // Only `cow_map` is copied. The last copy of a round is destroyed outside of the measured time,
 // because a snapshot does that in its own thread.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/core/random.hpp>
 
 #include <benchmark/benchmark.h>

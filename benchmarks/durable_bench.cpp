@@ -17,9 +17,9 @@
 //
 // The disk is that of UNDERSTUDY_BENCH_DIR, or of the system's directory for temporary files.
 
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/posix_directory.hpp>
-#include <understudy/storage/store_in.hpp>
 #include <understudy/understudy.hpp>
 
 #include <benchmark/benchmark.h>

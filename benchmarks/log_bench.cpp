@@ -30,8 +30,8 @@
 // record.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 
 #include <benchmark/benchmark.h>
 

@@ -5,7 +5,7 @@
 /// Writes to nodes of the example program through the library's client.
 
 #include <understudy/client.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include "checked.hpp"
 #include "node_processes.hpp"

@@ -4,8 +4,8 @@
 /// \file
 /// A cluster whose leader runs in this process, and each of its followers in a process of its own.
 
-#include <understudy/core/descriptor.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/options/tcp_network.hpp>
 #include <understudy/understudy.hpp>
 
 #include "checked.hpp"

@@ -5,8 +5,8 @@
 /// The changes of a state machine with their types, for watchers and `on_applied`.
 
 #include <understudy/core/applied_command.hpp>
-#include <understudy/core/assert.hpp>
 #include <understudy/core/machine_time.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/machine.hpp>
 
 #include <concepts>

@@ -15,12 +15,12 @@
 #include <understudy/api/config.hpp>
 #include <understudy/api/contact.hpp>
 #include <understudy/api/network_opener.hpp>
-#include <understudy/api/start.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/forwarding/options.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/runtime/api/start.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_check.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/options/forwarder_options.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -8,23 +8,23 @@
 #error "a program that includes the engine in one file needs -DUNDERSTUDY_COMPILED in all its files"
 #endif
 
-#include <understudy/core/bytes_engine.hpp>
-#include <understudy/core/error_counts_engine.hpp>
-#include <understudy/core/service_name_engine.hpp>
-#include <understudy/core/snapshot_engine.hpp>
-#include <understudy/observe/events_engine.hpp>
-#include <understudy/recovery/remains_engine.hpp>
-#include <understudy/recovery/remains_image_engine.hpp>
-#include <understudy/recovery/survivors_engine.hpp>
-#include <understudy/security/cluster_key_engine.hpp>
-#include <understudy/security/credentials_engine.hpp>
-#include <understudy/status/node_metrics_engine.hpp>
-#include <understudy/status/status_engine.hpp>
-#include <understudy/structures/compiled/event_index_engine.hpp>
-#include <understudy/structures/compiled/keys_engine.hpp>
-#include <understudy/structures/compiled/locks_engine.hpp>
-#include <understudy/structures/compiled/mailboxes_engine.hpp>
-#include <understudy/structures/compiled/queue_engine.hpp>
-#include <understudy/wire/description_engine.hpp>
-#include <understudy/wire/layout_engine.hpp>
-#include <understudy/wire/versioned_engine.hpp>
+#include <understudy/detail/base/core/bytes.ipp>
+#include <understudy/detail/base/core/error_counts.ipp>
+#include <understudy/detail/base/core/service_name.ipp>
+#include <understudy/detail/base/core/snapshot.ipp>
+#include <understudy/detail/base/security/cluster_key.ipp>
+#include <understudy/detail/base/security/credentials.ipp>
+#include <understudy/detail/base/wire/description.ipp>
+#include <understudy/detail/base/wire/layout.ipp>
+#include <understudy/detail/base/wire/versioned.ipp>
+#include <understudy/detail/named/mailboxes/compiled/mailboxes.ipp>
+#include <understudy/detail/runtime/observe/events.ipp>
+#include <understudy/detail/runtime/recovery/remains.ipp>
+#include <understudy/detail/runtime/recovery/remains_image.ipp>
+#include <understudy/detail/runtime/recovery/survivors.ipp>
+#include <understudy/detail/runtime/status/node_metrics.ipp>
+#include <understudy/detail/runtime/status/status.ipp>
+#include <understudy/detail/structures/tables/compiled/event_index.ipp>
+#include <understudy/detail/structures/tables/compiled/keys.ipp>
+#include <understudy/detail/structures/tables/compiled/locks.ipp>
+#include <understudy/detail/structures/tables/compiled/queue.ipp>

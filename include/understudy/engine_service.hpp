@@ -8,12 +8,12 @@
 #error "a program that includes the engine in one file needs -DUNDERSTUDY_COMPILED in all its files"
 #endif
 
-#include <understudy/admin/admin_table_engine.hpp>
-#include <understudy/http/http_server_engine.hpp>
-#include <understudy/http/io_loop_engine.hpp>
-#include <understudy/json/catalog_engine.hpp>
-#include <understudy/json/converter_engine.hpp>
-#include <understudy/json/structure_requests_engine.hpp>
-#include <understudy/service/admin_port_engine.hpp>
-#include <understudy/service/application_engine.hpp>
-#include <understudy/service/service_options_engine.hpp>
+#include <understudy/detail/service/admin/admin_table.ipp>
+#include <understudy/detail/service/http/http_server.ipp>
+#include <understudy/detail/service/http/io_loop.ipp>
+#include <understudy/detail/service/json/catalog.ipp>
+#include <understudy/detail/service/json/converter.ipp>
+#include <understudy/detail/service/json/structure_requests.ipp>
+#include <understudy/detail/service/process/admin_port.ipp>
+#include <understudy/detail/service/process/application.ipp>
+#include <understudy/detail/service/process/service_options.ipp>

@@ -8,7 +8,7 @@
 #error "a program that includes the engine in one file needs -DUNDERSTUDY_COMPILED in all its files"
 #endif
 
-#include <understudy/testing/releases/compatibility_engine.hpp>
-#include <understudy/testing/scripts/play_engine.hpp>
-#include <understudy/testing/simulator/simulated_run_engine.hpp>
-#include <understudy/testing/sweeps/sweep_engine.hpp>
+#include <understudy/detail/testing/releases/compatibility.ipp>
+#include <understudy/detail/testing/scripts/play.ipp>
+#include <understudy/detail/testing/simulator/simulated_run.ipp>
+#include <understudy/detail/testing/sweeps/sweep.ipp>

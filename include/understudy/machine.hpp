@@ -56,14 +56,14 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/machine_time.hpp>
 #include <understudy/core/machine_version.hpp>
-#include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/refusal.hpp>
-#include <understudy/core/service_name.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/wire/request.hpp>
 #include <understudy/wire/added_in.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/not_stored.hpp>
-#include <understudy/wire/request.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <algorithm>

@@ -16,18 +16,18 @@
 #include <understudy/api/config.hpp>
 #include <understudy/api/contact.hpp>
 #include <understudy/api/machine_keeper.hpp>
-#include <understudy/api/node_body.hpp>
 #include <understudy/api/node_options.hpp>
-#include <understudy/api/start.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/start.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_check.hpp>
-#include <understudy/membership/forecast.hpp>
-#include <understudy/membership/journal_line.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/status/forecast.hpp>
+#include <understudy/status/journal_line.hpp>
 #include <understudy/status/node_metrics.hpp>
 #include <understudy/status/status.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/storage/remains.hpp>
 #include <understudy/view.hpp>
 
 #include <chrono>

@@ -5,11 +5,11 @@
 /// A live web page of the cluster, for any HTTP server. docs/reference/services.md shows how to
 /// serve it.
 
-#include <understudy/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/service/page/markup.hpp>
+#include <understudy/detail/service/page/script.hpp>
+#include <understudy/detail/service/page/survey_json.hpp>
 #include <understudy/status/status.hpp>
-#include <understudy/ui/markup.hpp>
-#include <understudy/ui/script.hpp>
-#include <understudy/ui/survey_json.hpp>
 
 #include <charconv>
 #include <chrono>

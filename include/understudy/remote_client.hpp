@@ -9,8 +9,8 @@
 /// \endcode
 
 #include <understudy/client.hpp>
-#include <understudy/transport/config_options.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/options/config_options.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <utility>
 #include <vector>

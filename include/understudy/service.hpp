@@ -14,11 +14,11 @@
 ///
 /// Link `understudy::compiled_service`, or `understudy::service` for headers only.
 
-#include <understudy/core/seam.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/service/process/application.hpp>
 #include <understudy/service/admin_port.hpp>
-#include <understudy/service/application.hpp>
 #include <understudy/service/service_options.hpp>
+#include <understudy/status/metric.hpp>
 #include <understudy/understudy.hpp>
 
 #include <cstdint>
@@ -256,5 +256,5 @@ start_service(caf::actor_system& system, service_options options, service_starte
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/service/application_engine.hpp>
+#include <understudy/detail/service/process/application.ipp>
 #endif

@@ -5,14 +5,14 @@
 /// The one include for applications.
 
 #include <understudy/client.hpp>
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/node.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/recovery/survivors.hpp>
+#include <understudy/options/config_options.hpp>
+#include <understudy/options/tcp_network.hpp>
 #include <understudy/remote_client.hpp>
-#include <understudy/transport/config_options.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/storage/remains_image.hpp>
+#include <understudy/storage/survivors.hpp>
 #include <understudy/version.hpp>

@@ -10,16 +10,16 @@
 /// const int* apples = view->stock.find_value("apple");
 /// \endcode
 
-#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/replica/view_shelf.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/replica/view_shelf.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -29,7 +29,7 @@
 
 namespace understudy {
 
-/// A state machine whose `freeze()` returns a cheap copy of it: see containers/cow_map.hpp. Several
+/// A state machine whose `freeze()` returns a cheap copy of it: see core/cow_map.hpp. Several
 /// threads call the const functions of that copy at the same time.
 template <class M>
 concept viewable = state_machine<M> && requires(const M& machine) {

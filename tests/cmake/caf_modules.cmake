@@ -1,7 +1,7 @@
 # Tests each module that needs CAF, and the parts of the programs.
 
 if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1) # only CAF 0.17 needs the fallback
-  understudy_module(api understudy_compiled api/caf_fallback_test.cpp)
+  understudy_module(api understudy_compiled unit/runtime/api/caf_fallback_test.cpp)
 endif()
 foreach(row IN LISTS understudy_rooms)
   cmake_path(GET row STEM module)
@@ -18,8 +18,8 @@ target_link_libraries(test_service PRIVATE understudy::compiled_service)
 set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES
   PROCESSORS 2 COST 100)
 
-# tests/examples/ has the parts of the programs that need no running node, and the code on which the
-# demo's verdict depends. tests/node_program/ has the parts that need running nodes.
+# tests/programs/ has the parts of the programs that need no running node, and the code on which the
+# demo's verdict depends. tests/programs/node_program/ has the parts that need running nodes.
 include("${PROJECT_SOURCE_DIR}/tools/programs/node/node_code.cmake")
 foreach(module IN ITEMS examples node_program)
   understudy_module(${module} node_code)
@@ -27,13 +27,13 @@ foreach(module IN ITEMS examples node_program)
 endforeach()
 
 if(TARGET nodectl)
-  add_executable(json_service service/json_service.cpp)
+  add_executable(json_service system/service/json_service.cpp)
   understudy_program(json_service understudy_compiled)
   target_link_libraries(json_service PRIVATE understudy::compiled_service)
   set_target_properties(json_service PROPERTIES EXCLUDE_FROM_ALL ON)
   add_dependencies(test_service json_service nodectl)
   target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="$<TARGET_FILE:nodectl>")
-  understudy_test(service.json "${CMAKE_CURRENT_SOURCE_DIR}/service/json_service"
+  understudy_test(service.json "${CMAKE_CURRENT_SOURCE_DIR}/system/service/json_service"
     $<TARGET_FILE:json_service> $<TARGET_FILE:nodectl>)
 else()
   target_compile_definitions(test_service PRIVATE UNDERSTUDY_NODECTL="")

@@ -1,6 +1,6 @@
 # Runs the examples and the programs, because the documentation shows their code and their output.
 
-include(compatibility/outputs.cmake)
+include(system/compatibility/outputs.cmake)
 understudy_glob(examples ../examples nodes/*.cpp)
 foreach(example IN LISTS examples)
   cmake_path(GET example STEM name)
@@ -18,7 +18,7 @@ function(understudy_exit test program status text)
       $<TARGET_FILE:${program}> ${ARGN})
   endif()
 endfunction()
-set(histories "${PROJECT_SOURCE_DIR}/tests/testing/histories")
+set(histories "${PROJECT_SOURCE_DIR}/tests/unit/testing/histories")
 foreach(form IN ITEMS good.edn good_keys.edn good.log good_worker.log)
   understudy_exit(${form} check_history 0 "${form}: linearizable"
     --model cas-register "${histories}/${form}")
@@ -32,14 +32,14 @@ understudy_exit(bad_kv check_history 1 "get of" --model kv "${histories}/bad_kv.
 understudy_exit(limit check_history 3 "good.edn: unknown"
   --model cas-register --configurations 1 "${histories}/good.edn")
 understudy_exit(utf16 check_history 2 "utf16.log:1: the byte 0xff is not valid UTF-8"
-  --model cas-register "${PROJECT_SOURCE_DIR}/tests/examples/utf16.log")
+  --model cas-register "${PROJECT_SOURCE_DIR}/tests/programs/utf16.log")
 understudy_exit(torn check_history 2 "torn.edn:2:27: the text ends"
-  --model cas-register "${PROJECT_SOURCE_DIR}/tests/examples/torn.edn" "${histories}/good.edn")
+  --model cas-register "${PROJECT_SOURCE_DIR}/tests/programs/torn.edn" "${histories}/good.edn")
 understudy_exit(missing check_history 2 "no/such/file: cannot read" --model kv no/such/file)
 understudy_exit(other check_history 2 "testing.md:1:3: an operation must be a map" --model kv
   "${PROJECT_SOURCE_DIR}/docs/internals/testing.md")
 understudy_exit(model check_history 2 "nonsense" --model nonsense "${histories}/good.edn")
-set(golden "${PROJECT_SOURCE_DIR}/tests/storage/golden/1")
+set(golden "${PROJECT_SOURCE_DIR}/tests/unit/cluster/storage/golden/1")
 understudy_exit(sound inspect 0 "a node can start here" "${golden}")
 understudy_exit(records inspect 0 "truncation above entry 3" --records "${golden}")
 understudy_exit(foreign inspect 1 "storage_foreign" "${PROJECT_SOURCE_DIR}/docs")
@@ -76,7 +76,7 @@ understudy_exit(nobody nodectl 3 "127.0.0.1:1: cannot be reached" --admin 127.0.
 
 # These scripts run the node program, and control it with signals and with nodectl.
 if(TARGET node)
-  set(folder "${PROJECT_SOURCE_DIR}/tests/node_program")
+  set(folder "${PROJECT_SOURCE_DIR}/tests/programs/node_program")
   set(scripts backup bad_requests keys operate)
   if(NOT UNDERSTUDY_SANITIZE)
     list(APPEND scripts
@@ -102,7 +102,7 @@ if(TARGET node)
   foreach(system IN ITEMS ext4 xfs btrfs)
     foreach(limit IN ITEMS size quota)
       understudy_test(disks.${system}.${limit}
-        "${PROJECT_SOURCE_DIR}/tests/disks/fill" $<TARGET_FILE:node> ${system} ${limit})
+        "${PROJECT_SOURCE_DIR}/tests/system/disks/fill" $<TARGET_FILE:node> ${system} ${limit})
     endforeach()
   endforeach()
 endif()

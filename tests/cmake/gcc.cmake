@@ -24,7 +24,7 @@ string(REGEX MATCH "```cpp\n([^`]*)" _ "${text}")
 file(CONFIGURE OUTPUT readme_service.cpp CONTENT "${CMAKE_MATCH_1}" @ONLY)
 understudy_glob(starter "${PROJECT_SOURCE_DIR}/examples/starter" *.cpp)
 list(TRANSFORM starter PREPEND "${PROJECT_SOURCE_DIR}/examples/starter/")
-add_library(gcc_warnings OBJECT EXCLUDE_FROM_ALL install/engine.cpp
+add_library(gcc_warnings OBJECT EXCLUDE_FROM_ALL system/install/engine.cpp
   "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter}
   $<TARGET_PROPERTY:node,SOURCES> $<TARGET_PROPERTY:nodectl,SOURCES>)
 target_link_libraries(gcc_warnings PRIVATE understudy_dev understudy::service CLI11::CLI11)
@@ -35,11 +35,11 @@ add_dependencies(stage_warnings gcc_warnings)
 
 # The remaining programs use no archive. One file has the whole engine, as the manual shows. It also
 # includes every header, so that the compiler's warnings cover them.
-add_library(one_file OBJECT install/engine.cpp)
+add_library(one_file OBJECT system/install/engine.cpp)
 target_link_libraries(one_file PUBLIC understudy_dev understudy::service CLI11::CLI11)
 target_compile_definitions(one_file PUBLIC UNDERSTUDY_COMPILED)
 target_compile_options(one_file PUBLIC -O0)
-set_source_files_properties(install/engine.cpp PROPERTIES
+set_source_files_properties(system/install/engine.cpp PROPERTIES
   COMPILE_OPTIONS "-include${understudy_every_header}")
 
 function(understudy_one_file_copy program)
@@ -67,5 +67,5 @@ foreach(script IN ITEMS backup bad_requests keys operate)
     list(APPEND programs $<TARGET_FILE:one_file_nodectl>)
   endif()
   understudy_test(gcc.node.${script}
-    "${PROJECT_SOURCE_DIR}/tests/node_program/${script}" ${programs})
+    "${PROJECT_SOURCE_DIR}/tests/programs/node_program/${script}" ${programs})
 endforeach()

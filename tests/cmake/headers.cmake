@@ -64,7 +64,7 @@ if(UNDERSTUDY_CAF)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
   understudy_test(headers.no_cycle "${CMAKE_CXX_COMPILER}" -std=c++23 -x c++ -MM ${caf_flags}
     "-I${PROJECT_SOURCE_DIR}/include"
-    "${PROJECT_SOURCE_DIR}/include/understudy/actors/node_actors.hpp")
+    "${PROJECT_SOURCE_DIR}/include/understudy/detail/runtime/actors/node_actors.hpp")
   set_tests_properties(headers.no_cycle PROPERTIES FAIL_REGULAR_EXPRESSION "node_body")
 
   understudy_test(headers.light_service "${CMAKE_CXX_COMPILER}" -std=c++23 -x c++ -M

@@ -1,7 +1,7 @@
 # Tests each module that needs no CAF.
 
 # The long random tests need optimization.
-set(long_runs testing/linearizability_test.cpp testing/seeds_test.cpp)
+set(long_runs unit/testing/linearizability_test.cpp unit/testing/seeds_test.cpp)
 understudy_tests(test_long_runs understudy_checked_headers ${long_runs})
 target_link_libraries(test_long_runs PRIVATE understudy::compiled_testing)
 target_compile_options(test_long_runs PRIVATE ${understudy_optimization})
@@ -45,7 +45,7 @@ set_tests_properties(testing.seeds storage.bit_flip storage.crash_matrix PROPERT
 
 # In these long tests, ASan's copies of stack frames would take up to half of the time. The other
 # tests of their modules still detect a use after return.
-set_tests_properties(forwarding.exactly_once membership.evicting storage.bit_flip
+set_tests_properties(request_forwarder.exactly_once membership_monitor.evicting storage.bit_flip
   storage.crash_matrix storage.disk_fault testing.seeds testing.sweep wire.codec
   testing.listener_scenarios testing.many_listeners testing.network_scenarios
   testing.restore_scenarios testing.time_and_watch

@@ -12,7 +12,7 @@ understudy_test(style.counts "${style}/counts")
 understudy_test(style.no_skips "${style}/no_skips")
 
 foreach(name IN ITEMS changed_files registry setup stages tiers)
-  understudy_test(tools.${name} "${CMAKE_CURRENT_SOURCE_DIR}/tools/${name}")
+  understudy_test(tools.${name} "${CMAKE_CURRENT_SOURCE_DIR}/system/tools/${name}")
 endforeach()
 understudy_test(support.harness "${CMAKE_CURRENT_SOURCE_DIR}/support/harness_test")
 

@@ -6,7 +6,7 @@
 # A newcomer waits for this stage. Each further module or file with CAF adds up to a minute.
 understudy_stage(first
   forwarding.* listener.* membership.* raft.* scenarios.* storage.*
-  structures.counters structures.limiter structures.locks structures.mailboxes structures.map
+  structures.counters structures.limiter structures.locks mailboxes.mailboxes structures.map
   structures.queue
   named.named node.node simulator.short_sweep system.orders)
 
@@ -15,7 +15,7 @@ understudy_stage(modules
   headers.* hostile.* http.* json.* named.* node.* node_program.node_service observe.* options.*
   parts.* protocol.* recovery.* replica.* roster.* security.* service.* status.* structures.*
   style.* support.* testing.* tools.* transport.* wire.*
-  forwarding.exactly_once membership.evicting membership.monitor_walk membership.plan_walk
+  request_forwarder.exactly_once membership_monitor.evicting membership_monitor.monitor_walk membership_monitor.plan_walk
   storage.bit_flip storage.crash_matrix storage.disk_fault
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)
 

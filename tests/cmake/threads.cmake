@@ -2,25 +2,25 @@
 # so only these run under ThreadSanitizer.
 
 if(NOT UNDERSTUDY_CAF) # otherwise they run with their modules
-  set(of_transport transport/blocking_call_test.cpp)
-  set(of_examples examples/nodectl_test.cpp)
+  set(of_transport unit/runtime/transport/blocking_call_test.cpp)
+  set(of_examples programs/nodectl_test.cpp)
 endif()
 
 understudy_tests(test_threads understudy_compiled_pure
-  containers/cow_element_test.cpp
-  core/error_counts_test.cpp
-  observe/stderr_lines_test.cpp
-  raft/entry_blocks_test.cpp
-  replica/view_shelf_test.cpp
-  security/credentials_test.cpp
-  storage/snapshot_staging_test.cpp
+  unit/base/containers/cow_element_test.cpp
+  unit/base/core/error_counts_test.cpp
+  unit/runtime/observe/stderr_lines_test.cpp
+  unit/engine/raft_core/entry_blocks_test.cpp
+  unit/cluster/replica/view_shelf_test.cpp
+  unit/base/security/credentials_test.cpp
+  unit/cluster/storage/snapshot_staging_test.cpp
   ${of_transport})
 
 understudy_tests(test_http understudy_compiled_pure
-  http/http_framing_test.cpp
-  http/http_server_test.cpp
-  admin/in_workers_test.cpp
-  http/io_loop_test.cpp
+  unit/service/http/http_framing_test.cpp
+  unit/service/http/http_server_test.cpp
+  unit/service/admin/in_workers_test.cpp
+  unit/service/http/io_loop_test.cpp
   ${of_examples})
 understudy_with_examples(test_http)
 add_dependencies(module_tests test_threads test_http)

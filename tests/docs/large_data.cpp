@@ -2,7 +2,7 @@
 //
 // The state machine of docs/developing/state-machines.md.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/machine.hpp>
 
 #include <string>

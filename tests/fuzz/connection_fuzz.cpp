@@ -4,7 +4,7 @@
 // cluster key, and whether the peer has identified itself. It also selects whether the rest is raw
 // bytes or becomes valid frames (kind, length in two bytes, body).
 
-#include <understudy/protocol/connection.hpp>
+#include <understudy/detail/cluster/protocol/connection.hpp>
 
 #include <algorithm>
 #include <cstddef>

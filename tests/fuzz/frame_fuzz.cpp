@@ -3,8 +3,8 @@
 // Fuzzes frames with arbitrary content, split anywhere. The first byte selects whether checksums
 // are corrected, so that the code after the check is fuzzed too.
 
-#include <understudy/protocol/hello.hpp>
-#include <understudy/protocol/message_codec.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
+#include <understudy/detail/cluster/protocol/message_codec.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -7,9 +7,9 @@
 /// Random bytes hardly ever pass a checksum. So the targets can correct the checksums, to fuzz the
 /// code after the check.
 
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/inspection.hpp>
-#include <understudy/testing/disks/store_model.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/inspection.hpp>
+#include <understudy/detail/testing/disks/store_model.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 // Fuzzes both directions of the converter between JSON and encoded values.
-#include <understudy/core/assert.hpp>
-#include <understudy/http/json_check.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/service/http/json_check.hpp>
 
-#include "json/support/samples.hpp"
+#include "unit/service/json/support/samples.hpp"
 
 using namespace json_samples;
 

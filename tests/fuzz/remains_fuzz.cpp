@@ -4,9 +4,9 @@
 // that the code after their check is fuzzed too.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/recovery/remains_format.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/recovery/survivors.hpp>
+#include <understudy/detail/runtime/recovery/remains_format.hpp>
+#include <understudy/storage/remains_image.hpp>
+#include <understudy/storage/survivors.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>

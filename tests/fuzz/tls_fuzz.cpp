@@ -4,7 +4,7 @@
 // bytes before the handshake, raw bytes after it, or a valid peer's output with changes. Each
 // change takes three bytes: two for the position, one for the value to add.
 
-#include <understudy/security/tls_session.hpp>
+#include <understudy/detail/base/security/tls_session.hpp>
 
 #include "support/certificates.hpp"
 

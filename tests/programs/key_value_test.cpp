@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,9 +2,9 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include "raft/support/entries.hpp"
 #include "support/eventually.hpp"
 #include "support/scratch.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 #include <nodectl/commands.hpp>
 #include <nodectl/finish_update.hpp>
 #include <nodectl/history.hpp>

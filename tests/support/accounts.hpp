@@ -4,7 +4,7 @@
 /// \file
 /// A state machine for tests of views. Its balances add up to 0 after each complete entry.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/machine.hpp>
 
 #include <stdexcept>

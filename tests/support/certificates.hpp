@@ -4,9 +4,9 @@
 /// \file
 /// Creates authorities and certificates for tests. Avoids doctest, because fuzzers use it too.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/security/openssl.hpp>
-#include <understudy/security/tls_context.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
 
 #include <openssl/pem.h>
 #include <sys/stat.h>

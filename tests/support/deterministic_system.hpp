@@ -5,7 +5,7 @@
 /// A CAF system whose threads and clock belong to the test.
 
 #include <understudy/api/config.hpp>
-#include <understudy/named/bench/manual_scheduler.hpp>
+#include <understudy/detail/named/bench/manual_scheduler.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/testing/checker/machine_model.hpp>
+#include <understudy/detail/testing/checker/machine_model.hpp>
 #include <understudy/testing/linearizability.hpp>
 
 #include <chrono>

@@ -6,9 +6,9 @@
 /// dialer by the name in its hello. Avoids doctest, because benchmarks use it too.
 
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/hello.hpp>
-#include <understudy/transport/dialer.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
 
 #include <arpa/inet.h>
 #include <fcntl.h>

@@ -13,13 +13,13 @@ include(compatibility.cmake)
 if(UNDERSTUDY_INSTALL)
   include(install.cmake)
 endif()
-understudy_test(deploy.manifests "${tests}/deploy/manifests")
-understudy_test(monitoring.rules "${tests}/monitoring/rules")
+understudy_test(deploy.manifests "${tests}/system/deploy/manifests")
+understudy_test(monitoring.rules "${tests}/system/monitoring/rules")
 if(TARGET job_service)
   understudy_test(system.job_service
     "${tests}/system/job_service" $<TARGET_FILE:job_service>)
   set_tests_properties(system.job_service PROPERTIES RUN_SERIAL ON)
-  understudy_tests(test_bank understudy_compiled processes/bank_test.cpp)
+  understudy_tests(test_bank understudy_compiled programs/processes/bank_test.cpp)
   target_link_libraries(test_bank PRIVATE understudy::httplib)
   target_compile_definitions(test_bank PRIVATE "UNDERSTUDY_BANK_PROGRAM=\"$<TARGET_FILE:bank>\"")
   add_dependencies(test_bank bank)
@@ -38,7 +38,7 @@ set(node $<TARGET_FILE:node>)
 set(nodectl $<TARGET_FILE:nodectl>)
 
 # Node processes under faults.
-understudy_tests(test_processes node_code processes/torture_test.cpp)
+understudy_tests(test_processes node_code programs/processes/torture_test.cpp)
 set(lives founding identity lives paused_leader) # they use HTTP, so they compile in seconds
 list(TRANSFORM lives REPLACE ".+" "processes/\\0_test.cpp" OUTPUT_VARIABLE sources)
 understudy_tests(test_lives understudy_compiled_pure ${sources})
@@ -59,63 +59,63 @@ if(TARGET orders)
 endif()
 
 # Keys and queries of named actors, over HTTP and under kills.
-add_executable(callers_service "${tests}/service/callers_service.cpp")
+add_executable(callers_service "${tests}/system/service/callers_service.cpp")
 understudy_program(callers_service understudy_public_code)
 target_link_libraries(callers_service PRIVATE understudy::compiled_service)
 understudy_test(service.callers_service
-  "${tests}/service/callers_service" $<TARGET_FILE:callers_service> ${nodectl})
+  "${tests}/system/service/callers_service" $<TARGET_FILE:callers_service> ${nodectl})
 understudy_test(service.topics
-  "${tests}/service/topics" $<TARGET_FILE:callers_service> ${nodectl})
+  "${tests}/system/service/topics" $<TARGET_FILE:callers_service> ${nodectl})
 understudy_test(service.ways_to_wait
-  "${tests}/service/ways_to_wait" ${node} $<TARGET_FILE:callers_service>)
+  "${tests}/system/service/ways_to_wait" ${node} $<TARGET_FILE:callers_service>)
 
-add_executable(customers_service "${tests}/service/customers_service.cpp")
+add_executable(customers_service "${tests}/system/service/customers_service.cpp")
 understudy_program(customers_service understudy_public_code)
 target_link_libraries(customers_service PRIVATE understudy::compiled_service)
 understudy_test(service.customers
-  "${tests}/service/customers" $<TARGET_FILE:customers_service> ${nodectl})
+  "${tests}/system/service/customers" $<TARGET_FILE:customers_service> ${nodectl})
 
-add_executable(bad_day_service "${tests}/service/bad_day_service.cpp")
+add_executable(bad_day_service "${tests}/system/service/bad_day_service.cpp")
 understudy_program(bad_day_service understudy_public_code)
 target_link_libraries(bad_day_service PRIVATE understudy::compiled_service)
 understudy_test(service.bad_day
-  "${tests}/service/bad_day" $<TARGET_FILE:bad_day_service> ${nodectl})
+  "${tests}/system/service/bad_day" $<TARGET_FILE:bad_day_service> ${nodectl})
 
-add_executable(repairs_service "${tests}/service/repairs_service.cpp")
+add_executable(repairs_service "${tests}/system/service/repairs_service.cpp")
 understudy_program(repairs_service understudy_public_code)
 target_link_libraries(repairs_service PRIVATE understudy::compiled_service)
 understudy_test(service.repairs
-  "${tests}/service/repairs" $<TARGET_FILE:repairs_service> ${nodectl})
+  "${tests}/system/service/repairs" $<TARGET_FILE:repairs_service> ${nodectl})
 
-add_executable(handlers_service "${tests}/service/handlers_service.cpp")
+add_executable(handlers_service "${tests}/system/service/handlers_service.cpp")
 understudy_program(handlers_service understudy_public_code)
 target_link_libraries(handlers_service PRIVATE understudy::compiled_service)
 understudy_test(service.handlers
-  "${tests}/service/handlers" $<TARGET_FILE:handlers_service> ${nodectl})
+  "${tests}/system/service/handlers" $<TARGET_FILE:handlers_service> ${nodectl})
 
-add_executable(overload_service "${tests}/service/overload_service.cpp")
+add_executable(overload_service "${tests}/system/service/overload_service.cpp")
 understudy_program(overload_service understudy_public_code)
 target_link_libraries(overload_service PRIVATE understudy::compiled_service)
-understudy_test(service.overload "${tests}/service/overload" $<TARGET_FILE:overload_service>)
+understudy_test(service.overload "${tests}/system/service/overload" $<TARGET_FILE:overload_service>)
 set_tests_properties(service.overload PROPERTIES RUN_SERIAL ON)
 
-add_executable(print_layouts "${tests}/node/print_layouts.cpp")
+add_executable(print_layouts "${tests}/unit/runtime/node/print_layouts.cpp")
 understudy_program(print_layouts understudy_public_code)
 understudy_test(node.layout_compilers
-  "${tests}/node/layout_compilers" $<TARGET_FILE:print_layouts>)
+  "${tests}/unit/runtime/node/layout_compilers" $<TARGET_FILE:print_layouts>)
 
 # tools/stages/compilers builds this service with three compilers.
 add_executable(mixed_service mixed_service.cpp)
 understudy_program(mixed_service understudy_public_code)
 target_link_libraries(mixed_service PRIVATE understudy::compiled_service)
 
-add_executable(few_threads "${tests}/named/few_threads.cpp")
+add_executable(few_threads "${tests}/unit/named/few_threads.cpp")
 understudy_program(few_threads understudy_public_code)
 target_link_libraries(few_threads PRIVATE understudy_test_main)
 understudy_test(named.few_threads few_threads)
 
 understudy_test(node_program.update_with_work
-  "${tests}/node_program/update_with_work" ${node} ${nodectl})
+  "${tests}/programs/node_program/update_with_work" ${node} ${nodectl})
 
 if(TARGET orders)
   include(releases.cmake)
@@ -130,33 +130,33 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
 endif()
 understudy_test(system.paused_demo
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
-understudy_test(ui.browser "${tests}/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
-understudy_test(ui.chat "${tests}/ui/chat" $<TARGET_FILE:chat> $<TARGET_FILE:callers_service>)
-understudy_test(ui.sites "${tests}/ui/sites" ${node} ${nodectl} $<TARGET_FILE:customers_service>)
-understudy_test(node_program.strangers "${tests}/node_program/strangers" ${node} ${nodectl})
-understudy_test(node_program.readers "${tests}/node_program/readers" ${node})
-understudy_test(node_program.openapi "${tests}/node_program/openapi" ${node})
+understudy_test(ui.browser "${tests}/programs/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
+understudy_test(ui.chat "${tests}/programs/ui/chat" $<TARGET_FILE:chat> $<TARGET_FILE:callers_service>)
+understudy_test(ui.sites "${tests}/programs/ui/sites" ${node} ${nodectl} $<TARGET_FILE:customers_service>)
+understudy_test(node_program.strangers "${tests}/programs/node_program/strangers" ${node} ${nodectl})
+understudy_test(node_program.readers "${tests}/programs/node_program/readers" ${node})
+understudy_test(node_program.openapi "${tests}/programs/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser ui.chat ui.sites PROPERTIES RUN_SERIAL ON)
 
 foreach(script IN ITEMS store scale quiet_watcher limits proxy)
-  understudy_test(node_program.${script} "${tests}/node_program/${script}" ${node})
+  understudy_test(node_program.${script} "${tests}/programs/node_program/${script}" ${node})
 endforeach()
 set_tests_properties(node_program.scale PROPERTIES COST 100) # the longest test starts first
 # Each takes hundreds of megabytes at once, which a virtual machine may be slow to provide.
 set_tests_properties(node_program.scale processes.torture PROPERTIES RESOURCE_LOCK memory)
 
 foreach(script IN ITEMS broken_link cut_off_leader dead_caller seed_names zones)
-  understudy_test(namespaces.${script} "${tests}/namespaces/${script}" ${node})
+  understudy_test(namespaces.${script} "${tests}/system/namespaces/${script}" ${node})
 endforeach()
 foreach(recipe IN ITEMS systemd compose kubernetes)
   understudy_test(namespaces.deploy.${recipe}
-    "${tests}/namespaces/deploy" ${recipe} ${node} ${nodectl})
+    "${tests}/system/namespaces/deploy" ${recipe} ${node} ${nodectl})
 endforeach()
 
 foreach(script IN ITEMS container systemd)
-  understudy_test(deploy.${script} "${tests}/deploy/${script}" ${node} ${nodectl})
+  understudy_test(deploy.${script} "${tests}/system/deploy/${script}" ${node} ${nodectl})
 endforeach()
-understudy_test(monitoring.scrape "${tests}/monitoring/scrape" ${node} ${nodectl})
+understudy_test(monitoring.scrape "${tests}/system/monitoring/scrape" ${node} ${nodectl})
 
 understudy_test(system.erasing "${tests}/system/erasing" $<TARGET_FILE:chat> ${nodectl} ${node})
 

@@ -10,7 +10,7 @@ foreach(example IN LISTS examples)
   endif()
 endforeach()
 
-# Each of tests/compile_fail/*.cpp must fail to compile, with the error in its first line.
+# Each of tests/docs/compile_fail/*.cpp must fail to compile, with the error in its first line.
 understudy_glob(misuses "${tests}" compile_fail/*.cpp)
 if(UnderstudyCAF_VERSION VERSION_LESS 1) # it needs no ids for messages
   list(FILTER misuses EXCLUDE REGEX "/kind_without_ids[.]cpp$")
@@ -20,7 +20,7 @@ foreach(misuse IN LISTS misuses)
   understudy_test(compile_fail.${name} "${CMAKE_COMMAND}"
     "-DSOURCE=${tests}/${misuse}" "-DCOMPILER=${CMAKE_CXX_COMPILER}"
     "-DINCLUDES=${PROJECT_SOURCE_DIR}/include;${UnderstudyCAF_INCLUDE_DIRS}"
-    -P "${tests}/compile_fail/check.cmake")
+    -P "${tests}/docs/compile_fail/check.cmake")
 endforeach()
 
 # The C++ in the manual comes from the examples and from these files. tests/style/docs checks that.

@@ -14,7 +14,7 @@ understudy_installs(understudy_compiled_testing)
 
 function(understudy_consumer name mode)
   understudy_test(install.${name} "${CMAKE_CTEST_COMMAND}"
-    --build-and-test "${tests}/install" "${CMAKE_CURRENT_BINARY_DIR}/${name}"
+    --build-and-test "${tests}/system/install" "${CMAKE_CURRENT_BINARY_DIR}/${name}"
     --build-generator "${CMAKE_GENERATOR}"
     --build-options -DCONSUME=${mode}
       "-DCMAKE_PREFIX_PATH=${stage}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
@@ -29,14 +29,14 @@ if(NOT UNDERSTUDY_CAF)
   return()
 endif()
 understudy_installs(understudy_compiled_service)
-understudy_test(install.caf_choice "${tests}/install/caf_choice" "${PROJECT_SOURCE_DIR}")
-understudy_test(install.missing_archive "${tests}/install/missing_archive" "${stage}"
+understudy_test(install.caf_choice "${tests}/system/install/caf_choice" "${PROJECT_SOURCE_DIR}")
+understudy_test(install.missing_archive "${tests}/system/install/missing_archive" "${stage}"
   "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}")
 set_tests_properties(install.missing_archive PROPERTIES FIXTURES_REQUIRED stage)
 understudy_consumer(consume whole)
 understudy_consumer(consume_subdirectory subdirectory)
 understudy_consumer(consume_compiled compiled)
-understudy_test(install.consume_fetched "${tests}/install/fetched/run"
+understudy_test(install.consume_fetched "${tests}/system/install/fetched/run"
   $<IF:$<CONFIG:Release>,--link,--compile>
   "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_ROOT=${CAF_ROOT}")
 if(TARGET node)
@@ -47,16 +47,16 @@ if(TARGET node)
   if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1)
     set(compiler "${CMAKE_CXX_COMPILER}")
   elseif(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
-    understudy_test(install.first_step "${tests}/install/first_step")
+    understudy_test(install.first_step "${tests}/system/install/first_step")
     # It configures this build again.
     set_tests_properties(install.first_step PROPERTIES RUN_SERIAL ON)
   endif()
-  understudy_test(install.pkg_config "${tests}/install/pkg_config" "${stage}" "${compiler}")
+  understudy_test(install.pkg_config "${tests}/system/install/pkg_config" "${stage}" "${compiler}")
   set_tests_properties(install.pkg_config PROPERTIES FIXTURES_REQUIRED stage)
   list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
-  understudy_test(install.fetched_manual "${tests}/install/fetched/compiles_manual"
+  understudy_test(install.fetched_manual "${tests}/system/install/fetched/compiles_manual"
     "${CMAKE_CXX_COMPILER}" ${caf_flags})
-  understudy_test(install.starter "${tests}/install/starter" $<TARGET_FILE_DIR:node>
+  understudy_test(install.starter "${tests}/system/install/starter" $<TARGET_FILE_DIR:node>
     -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${compiler}" "-DCMAKE_PREFIX_PATH=${stage}")
   understudy_test(docs.tutorial "${CMAKE_COMMAND}" -E env "CXX=${compiler}"
     "${tests}/docs/tutorial" "${stage}" $<TARGET_FILE_DIR:node>)
@@ -73,12 +73,12 @@ if(CAF_ROOT OR CAF_DIR) # the Debian packages are for Debian's CAF
 endif()
 set(packages "${CMAKE_CURRENT_BINARY_DIR}/package")
 understudy_test(install.debian_package
-  "${tests}/install/package" "${PROJECT_BINARY_DIR}" "${packages}" "${CMAKE_CXX_COMPILER}")
+  "${tests}/system/install/package" "${PROJECT_BINARY_DIR}" "${packages}" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(install.debian_package PROPERTIES FIXTURES_SETUP packages)
 understudy_test(install.lintian
-  "${tests}/install/lintian" "${packages}" ${CMAKE_BUILD_TYPE})
+  "${tests}/system/install/lintian" "${packages}" ${CMAKE_BUILD_TYPE})
 set_tests_properties(install.lintian PROPERTIES FIXTURES_REQUIRED packages)
 if(TARGET node)
-  understudy_test(install.programs "${tests}/install/programs" "${packages}" "${stage}")
+  understudy_test(install.programs "${tests}/system/install/programs" "${packages}" "${stage}")
   set_tests_properties(install.programs PROPERTIES FIXTURES_REQUIRED "packages;stage")
 endif()

@@ -1,6 +1,6 @@
-# Tests with the data and the nodes of real releases. Their scripts are in tests/releases/.
+# Tests with the data and the nodes of real releases. Their scripts are in tests/system/releases/.
 
-set(folder "${tests}/releases")
+set(folder "${tests}/system/releases")
 
 # The README's service, whose stored data the test reads.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS

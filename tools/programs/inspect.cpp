@@ -2,8 +2,8 @@
 //
 // Shows and verifies the data directory of a node, without changing it.
 
-#include <understudy/storage/inspection.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/inspection.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 
 #include <CLI/CLI.hpp>
 

@@ -3,8 +3,8 @@
 // Sends admin requests, reads and writes to nodes and services, for operators and scripts.
 // docs/reference/admin.md is the manual.
 
-#include <understudy/core/tools/system_calls.hpp>
-#include <understudy/http/token_file.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/service/http/token_file.hpp>
 
 #include "nodectl/commands.hpp"
 #include "nodectl/data_commands.hpp"

@@ -10,9 +10,9 @@
 //   simulate --seed 17 --verbose    one run and its result
 //   simulate --speed                the speed of the simulator
 
+#include <understudy/detail/testing/simulator/trace.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 #include <understudy/testing/simulation.hpp>
-#include <understudy/testing/simulator/trace.hpp>
-#include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweep.hpp>
 
 #include <CLI/CLI.hpp>

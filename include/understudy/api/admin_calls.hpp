@@ -5,8 +5,8 @@
 /// Provides the admin requests of `node` and `async_node`.
 
 #include <understudy/api/leave_result.hpp>
-#include <understudy/api/node_body.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
 
 #include <concepts>
 #include <cstdint>

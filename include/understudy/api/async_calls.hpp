@@ -4,12 +4,12 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/api/machine_messages.hpp>
-#include <understudy/api/member_route.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/api/reply_slots.hpp>
-#include <understudy/api/result_slot.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/reply_slots.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/machine.hpp>
 
 #include <concepts>

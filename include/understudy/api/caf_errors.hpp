@@ -14,7 +14,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 
 #include <cstdint>
 
@@ -45,5 +45,5 @@ inline caf::error make_error(errc code) {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/api/caf_errors_engine.hpp>
+#include <understudy/detail/runtime/api/caf_errors.ipp>
 #endif

@@ -8,8 +8,8 @@
 /// that they spell differently. Nodes never let CAF serialize a message. They pass messages by
 /// reference within a process, and their connections carry understudy's own format.
 
-#include <understudy/api/caf_fallback.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/runtime/api/caf_fallback.hpp>
 
 #include <caf/actor_registry.hpp>
 #include <caf/all.hpp>

@@ -8,12 +8,12 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/change_sender.hpp>
 #include <understudy/api/machine_messages.hpp>
-#include <understudy/api/member_route.hpp>
-#include <understudy/api/node_body.hpp>
 #include <understudy/api/receiver.hpp>
-#include <understudy/api/reply_slots.hpp>
 #include <understudy/api/watcher.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/reply_slots.hpp>
 #include <understudy/machine.hpp>
 
 #include <concepts>

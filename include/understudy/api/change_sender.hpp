@@ -5,10 +5,10 @@
 /// Sends the changes of a state machine to an actor or a callback, one batch at a time.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/subscription_actor.hpp>
 #include <understudy/api/watcher.hpp>
 #include <understudy/change.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/runtime/api/subscription_actor.hpp>
 
 #include <chrono>
 #include <concepts>

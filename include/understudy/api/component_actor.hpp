@@ -5,10 +5,10 @@
 /// Lets a typed CAF actor of the application be a part of a node (docs/reference/parts.md).
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/component_messages.hpp>
-#include <understudy/api/mistakes.hpp>
 #include <understudy/api/part_link.hpp>
 #include <understudy/api/parts.hpp>
+#include <understudy/detail/runtime/api/component_messages.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
 
 #include <atomic>
 #include <chrono>

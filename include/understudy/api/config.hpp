@@ -4,7 +4,7 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #if UNDERSTUDY_CAF_1
 #include <caf/io/middleman.hpp>

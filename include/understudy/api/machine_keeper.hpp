@@ -16,10 +16,10 @@
 /// \endcode
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/keeper_actor.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/runtime/api/keeper_actor.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/typed_machine.hpp>
 
 namespace understudy {
 

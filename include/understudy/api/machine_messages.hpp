@@ -6,16 +6,16 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_type_ids.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/core/tools/bytes_pool.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/bytes_pool.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
 
 #include <iterator>
 #include <utility>
@@ -183,5 +183,5 @@ struct machine_interface {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/api/machine_messages_engine.hpp>
+#include <understudy/detail/runtime/api/machine_messages.ipp>
 #endif

@@ -16,11 +16,11 @@
 /// The line precedes the uses of a state machine or a kind. So it also explains a mistake in one,
 /// before the compiler lists the consequences.
 
-#include <understudy/api/caf_type_ids.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
+#include <understudy/detail/runtime/api/caf_type_ids.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_check.hpp>
 
 #include <type_traits>
 

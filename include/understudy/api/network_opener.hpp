@@ -5,11 +5,11 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_place.hpp>
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/core/starts.hpp>
 #include <understudy/core/timing.hpp>
-#include <understudy/observe/events.hpp>
+#include <understudy/detail/base/core/member_place.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/status/events.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -4,7 +4,7 @@
 /// \file
 /// Simulates process faults for one of many nodes in a process, for tests and demos.
 
-#include <understudy/api/node_body.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
 
 namespace understudy::testing {
 

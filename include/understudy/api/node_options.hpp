@@ -9,15 +9,15 @@
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/timing.hpp>
-#include <understudy/forwarding/options.hpp>
-#include <understudy/listener/options.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/raft/options.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/runtime/timing/profiles.hpp>
+#include <understudy/options/core_options.hpp>
+#include <understudy/options/forwarder_options.hpp>
+#include <understudy/options/monitor_options.hpp>
+#include <understudy/options/puller_options.hpp>
+#include <understudy/status/events.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/load_progress.hpp>
-#include <understudy/timing/profiles.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <chrono>
 #include <cstdint>

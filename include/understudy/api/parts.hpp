@@ -5,7 +5,7 @@
 /// Declares the function that `node_options::parts` needs to start its actors.
 
 #include <understudy/api/node_parts.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/parts/call_gate.hpp>
 #include <understudy/parts/make_part.hpp>
 
@@ -17,5 +17,5 @@ namespace understudy {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/actors/parts/parts_engine.hpp>
+#include <understudy/detail/runtime/actors/parts/parts.ipp>
 #endif

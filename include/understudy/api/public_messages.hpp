@@ -4,12 +4,12 @@
 /// \file
 /// Declares to CAF the messages between applications and nodes, other than commands and queries.
 
-#include <understudy/api/caf_type_ids.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/node_event.hpp>
+#include <understudy/detail/runtime/api/caf_type_ids.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
 
 #include <cstdint>
 #include <functional>

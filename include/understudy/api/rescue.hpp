@@ -5,8 +5,8 @@
 /// Makes a backup of a cluster whose state machine has stopped.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/recovery/backup.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/runtime/recovery/backup.hpp>
 #include <understudy/status/status.hpp>
 
 #include <string>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/api/member_route.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/api/result_slot.hpp>
 #include <understudy/core/applied_command.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 
 #include <atomic>
 #include <cstddef>
@@ -82,5 +82,5 @@ private:
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/start/watch_cursor_engine.hpp>
+#include <understudy/detail/runtime/start/watch_cursor.ipp>
 #endif

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/api/reply_slots.hpp>
 #include <understudy/api/watch_cursor.hpp>
 #include <understudy/change.hpp>
+#include <understudy/detail/runtime/api/reply_slots.hpp>
 
 #include <chrono>
 #include <future>

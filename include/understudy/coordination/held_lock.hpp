@@ -8,10 +8,10 @@
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/api/receiver.hpp>
-#include <understudy/api/result_slot.hpp>
-#include <understudy/coordination/lease_calls.hpp>
-#include <understudy/coordination/lease_clock.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
+#include <understudy/detail/structures/leases/lease_calls.hpp>
+#include <understudy/detail/structures/leases/lease_clock.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <atomic>

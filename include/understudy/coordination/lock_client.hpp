@@ -12,9 +12,9 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/coordination/held_lock.hpp>
-#include <understudy/coordination/lease_calls.hpp>
-#include <understudy/coordination/lease_gateway.hpp>
-#include <understudy/coordination/lock_calls.hpp>
+#include <understudy/detail/structures/leases/lease_calls.hpp>
+#include <understudy/detail/structures/leases/lease_gateway.hpp>
+#include <understudy/detail/structures/leases/lock_calls.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>
 

@@ -14,9 +14,9 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/coordination/held_job.hpp>
-#include <understudy/coordination/job_orders.hpp>
-#include <understudy/coordination/lease_calls.hpp>
-#include <understudy/coordination/lease_gateway.hpp>
+#include <understudy/detail/structures/leases/job_orders.hpp>
+#include <understudy/detail/structures/leases/lease_calls.hpp>
+#include <understudy/detail/structures/leases/lease_gateway.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/queue.hpp>
 

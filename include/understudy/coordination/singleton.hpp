@@ -11,18 +11,18 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/coordination/lease_calls.hpp>
-#include <understudy/coordination/lock_calls.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/structures/leases/lease_calls.hpp>
+#include <understudy/detail/structures/leases/lock_calls.hpp>
+#include <understudy/detail/structures/tables/singleton_runner.hpp>
 #include <understudy/node.hpp>
-#include <understudy/observe/events.hpp>
+#include <understudy/status/events.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>
-#include <understudy/structures/singleton_runner.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -171,5 +171,5 @@ spawn_singleton(caf::actor_system& system, const node<M>& host,
 } // namespace understudy::structures
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/coordination/singleton_engine.hpp>
+#include <understudy/detail/structures/leases/singleton.ipp>
 #endif

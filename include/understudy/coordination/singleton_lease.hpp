@@ -4,8 +4,8 @@
 /// \file
 /// Lets a singleton actor guard its commands and its outside effects.
 
-#include <understudy/coordination/lease_clock.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/structures/leases/lease_clock.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <atomic>

@@ -14,7 +14,7 @@
 #include <understudy/api/caller.hpp>
 #include <understudy/api/machine_type_ids.hpp>
 #include <understudy/api/receiver.hpp>
-#include <understudy/fanout/feed/subscribers.hpp>
+#include <understudy/detail/structures/topics/feed/subscribers.hpp>
 #include <understudy/structures/topics.hpp>
 
 #include <functional>

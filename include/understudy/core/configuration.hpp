@@ -8,11 +8,11 @@
 /// one of them. This header has only the data. The rules are in `roster/`.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/settings.hpp>
-#include <understudy/core/structure_numbers.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/recorded_layout.hpp>
+#include <understudy/detail/base/core/structure_numbers.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
 
 #include <algorithm>
 #include <cstdint>

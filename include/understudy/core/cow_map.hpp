@@ -8,9 +8,9 @@
 /// data is in such maps can return `*this` from `freeze()`. docs/developing/state-machines.md is
 /// the manual.
 
-#include <understudy/containers/cow_container.hpp>
-#include <understudy/wire/archive.hpp>
-#include <understudy/wire/containers.hpp>
+#include <understudy/detail/base/containers/cow_container.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/containers.hpp>
 
 #include <concepts>
 #include <functional>

@@ -5,9 +5,9 @@
 /// Provides an ordered set whose copy takes constant time. docs/developing/state-machines.md is the
 /// manual.
 
-#include <understudy/containers/cow_container.hpp>
-#include <understudy/wire/archive.hpp>
-#include <understudy/wire/containers.hpp>
+#include <understudy/detail/base/containers/cow_container.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/containers.hpp>
 
 #include <functional>
 #include <initializer_list>

@@ -5,15 +5,16 @@
 /// The library's interface to a state machine, which takes and returns bytes.
 ///
 /// This interface hides the type of the state machine, so the rest of the library is compiled once
-/// for all types. `typed_machine.hpp` implements it for any type that `machine.hpp` accepts.
+/// for all types. `machine/typed_machine.hpp` implements it for any type that `machine.hpp`
+/// accepts.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_silent.hpp>
-#include <understudy/core/structure_numbers.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/member_silent.hpp>
+#include <understudy/detail/base/core/structure_numbers.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -5,28 +5,28 @@
 /// Every message between nodes, by the component that sends it.
 ///
 /// A message is a struct and a row of the table at the end of this file. Its `fields` lists the
-/// fields in the order of their encoding, which the files in tests/protocol/golden pin.
-/// protocol/message_tails.hpp encodes the fields that later versions have added.
+/// fields in the order of their encoding, which the files in tests/unit/cluster/protocol/golden
+/// pin. protocol/message_tails.hpp encodes the fields that later versions have added.
 ///
 /// The driver identifies the sender by the connection, whatever a message claims (T6). No message
 /// contains a reading of the sender's clock. A deadline travels as the time that is left.
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/divergence.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/backup_id.hpp>
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/core/log/entry_run.hpp>
-#include <understudy/core/log/log_space.hpp>
-#include <understudy/core/member_place.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
-#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/core/tools/flat_variant.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/backup_id.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/log/entry_run.hpp>
+#include <understudy/detail/base/core/log/log_space.hpp>
+#include <understudy/detail/base/core/member_place.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/tools/flat_variant.hpp>
 
 #include <algorithm>
 #include <array>
@@ -168,7 +168,7 @@ struct timeout_now {
   void fields(auto visit) { visit(term); }
 };
 
-/// Asks the leader for the turn to write a large snapshot (raft/snapshot_turn.hpp).
+/// Asks the leader for the turn to write a large snapshot (raft_core/snapshot_turn.hpp).
 struct turn_request {
   term_number term;
 
@@ -324,7 +324,7 @@ struct seat_request {
 };
 
 /// A heartbeat from every member to the leader, which can then tell failed from idle members.
-/// Voters in zones also send it to each other (membership/seats/voter_links.hpp).
+/// Voters in zones also send it to each other (membership_monitor/seats/voter_links.hpp).
 struct presence {
   std::vector<member_id> unheard = {}; ///< the voters from which this voter receives nothing
 
@@ -357,7 +357,7 @@ struct digest_report {
 };
 
 /// A message between the leader and a member that cannot reach it
-/// (membership/entering/relaying.hpp).
+/// (membership_monitor/entering/relaying.hpp).
 struct relayed {
   /// On the first hop, the receiver; none: the relay's leader. On the last hop, the origin.
   member_id peer = {};

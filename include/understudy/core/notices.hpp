@@ -8,17 +8,17 @@
 /// only these messages. Messages between two components arrive in order. An application's actor
 /// that handles them can replace any built-in component.
 
-#include <understudy/core/http_caller.hpp>
-#include <understudy/core/log/backup_id.hpp>
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
-#include <understudy/core/log/store_write.hpp>
-#include <understudy/core/log/stored_run.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/node_state.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/core/tools/flat_variant.hpp>
+#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/log/backup_id.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/log/store_write.hpp>
+#include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/tools/flat_variant.hpp>
 
 #include <functional>
 #include <memory>
@@ -320,8 +320,8 @@ struct track_members {
 /// Appends a configuration with another roster or other settings, and the same voters.
 ///
 /// The eviction of a voter may name a `successor`, together with `base`. The core then also seats
-/// the successor and drops the voter (raft/replacement.hpp). It reports each of these two steps
-/// with a further `change_taken`, or `busy` if the voter stores its mark. Other cancellations
+/// the successor and drops the voter (raft_core/replacement.hpp). It reports each of these two
+/// steps with a further `change_taken`, or `busy` if the voter stores its mark. Other cancellations
 /// appear only in the `core_view`.
 struct change_roster {
   roster_change what = {};

@@ -5,10 +5,10 @@
 /// The requests that a node takes, and their results. core/messages.hpp carries both between nodes.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
 
 #include <cstdint>
 #include <variant>

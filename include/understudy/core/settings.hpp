@@ -7,8 +7,8 @@
 /// A setting is a field and a row in this file. Its encoding follows from the row. Validation, the
 /// admin API, nodectl and the page read the row through setting_table.hpp.
 
-#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -59,7 +59,7 @@ struct settings {
   ///
   /// With a lease, an election waits for an election timeout after the leader's last message, even
   /// if the connection broke. It also waits for twice the lease plus two heartbeats
-  /// (raft/read_lease.hpp).
+  /// (raft_core/read_lease.hpp).
   std::uint32_t lease_ms = 0;
 
   /// With 1, an absent voter keeps its seat for `evict_after_ms`. With 0, a listener takes the seat

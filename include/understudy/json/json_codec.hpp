@@ -5,8 +5,8 @@
 /// Converts values from and to JSON, for an application's own routes. Any thread may call it.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/json/converter.hpp>
-#include <understudy/wire/describe.hpp>
+#include <understudy/detail/base/wire/describe.hpp>
+#include <understudy/detail/service/json/converter.hpp>
 #include <understudy/wire/json_form.hpp>
 
 #include <algorithm>

@@ -10,14 +10,14 @@
 ///
 /// docs/developing/json.md is the manual.
 
-#include <understudy/core/command_part.hpp>
-#include <understudy/core/letter_port.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/command_part.hpp>
+#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
+#include <understudy/detail/base/wire/describe.hpp>
+#include <understudy/detail/base/wire/members.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_check.hpp>
-#include <understudy/wire/describe.hpp>
 #include <understudy/wire/json_form.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <array>
 #include <concepts>
@@ -210,5 +210,5 @@ template <class M> [[nodiscard]] service_description outline_of() {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/json/structure_requests_engine.hpp>
+#include <understudy/detail/service/json/structure_requests.ipp>
 #endif

@@ -13,12 +13,12 @@
 ///   CHECK(bench.state<cart>("42").value().items.empty());
 /// \endcode
 
-#include <understudy/core/seam.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/named/bench/bench_options.hpp>
 #include <understudy/named/named_client.hpp>
 #include <understudy/named/named_host.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <concepts>
 #include <cstdint>
@@ -238,5 +238,5 @@ private:
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/named/bench/bench_engine.hpp>
+#include <understudy/detail/named/bench/bench.ipp>
 #endif

@@ -6,10 +6,10 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caller.hpp>
-#include <understudy/coordination/lease_calls.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/letter_port.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/structures/leases/lease_calls.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
@@ -325,5 +325,5 @@ private:
 } // namespace understudy::structures
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/named/named_client_engine.hpp>
+#include <understudy/detail/named/actors/named_client.ipp>
 #endif

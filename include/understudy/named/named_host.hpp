@@ -6,11 +6,11 @@
 
 #include <understudy/api/caller.hpp>
 #include <understudy/coordination/singleton.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/named/kind_counts.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/named/actors/kind_counts.hpp>
 #include <understudy/named/named_self.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/status/events.hpp>
+#include <understudy/status/metric.hpp>
 #include <understudy/structures/mailboxes.hpp>
 
 #include <chrono>
@@ -143,5 +143,5 @@ private:
 } // namespace understudy::structures
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/named/named_host_engine.hpp>
+#include <understudy/detail/named/actors/named_host.ipp>
 #endif

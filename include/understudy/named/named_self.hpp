@@ -9,10 +9,10 @@
 #include <understudy/api/machine_type_ids.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/refusal.hpp>
-#include <understudy/named/handler_calls.hpp>
-#include <understudy/named/serving_actor.hpp>
+#include <understudy/detail/named/actors/handler_calls.hpp>
+#include <understudy/detail/named/actors/serving_actor.hpp>
+#include <understudy/detail/named/mailboxes/submission.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/structures/mailboxes/submission.hpp>
 
 #include <algorithm>
 #include <cmath>

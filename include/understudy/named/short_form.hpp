@@ -14,8 +14,8 @@
 ///   };
 /// \endcode
 
-#include <understudy/core/letter_port.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/letter_port.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/named/named_self.hpp>
 

@@ -9,7 +9,7 @@
 /// from changes requires TLS. The key also cannot distinguish one node from another.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 
 #include <array>
 #include <cstddef>
@@ -63,5 +63,5 @@ private:
 } // namespace understudy::security
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/security/cluster_key_engine.hpp>
+#include <understudy/detail/base/security/cluster_key.ipp>
 #endif

@@ -8,8 +8,8 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/transport/tcp_options.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/options/tcp_options.hpp>
 
 #include <string>
 #include <vector>
@@ -52,5 +52,5 @@ tcp_options_from(const caf::actor_system_config& config, tcp_options defaults = 
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/transport/config_options_engine.hpp>
+#include <understudy/detail/runtime/command_line/config_options.ipp>
 #endif

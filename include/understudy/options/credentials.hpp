@@ -8,9 +8,9 @@
 /// within seconds. `reload` reads them at once. New connections then use the new
 /// files. Open connections continue with the certificate that they began with.
 
-#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/security/tls_files.hpp>
+#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/options/tls_files.hpp>
 
 #include <functional>
 #include <memory>
@@ -69,5 +69,5 @@ private:
 } // namespace understudy::security
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/security/credentials_engine.hpp>
+#include <understudy/detail/base/security/credentials.ipp>
 #endif

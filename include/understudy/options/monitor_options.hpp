@@ -3,14 +3,14 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/backup_id.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/member_silent.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/enum_text.hpp>
-#include <understudy/membership/admission_policy.hpp>
-#include <understudy/wire/layout.hpp>
+#include <understudy/detail/base/core/log/backup_id.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/member_silent.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
+#include <understudy/options/admission_policy.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -21,7 +21,7 @@
 namespace understudy {
 
 /// The cases in which a node that has lost its place enters again: see
-/// membership/entering/reentry.hpp.
+/// membership_monitor/entering/reentry.hpp.
 enum class rejoin_rule : std::uint8_t {
   never,
   if_away, ///< if it was stopped, has just returned, or never learned of its admission

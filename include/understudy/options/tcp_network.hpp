@@ -14,9 +14,9 @@
 
 #include <understudy/api/config.hpp>
 #include <understudy/api/network_opener.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/transport/tcp_options.hpp>
-#include <understudy/transport/tcp_seed.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/options/tcp_options.hpp>
+#include <understudy/options/tcp_seed.hpp>
 
 namespace understudy {
 
@@ -33,5 +33,5 @@ public:
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/transport/tcp_network_engine.hpp>
+#include <understudy/detail/runtime/transport/tcp_network.ipp>
 #endif

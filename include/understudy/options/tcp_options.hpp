@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/switchboard_options.hpp>
-#include <understudy/security/cluster_key.hpp>
-#include <understudy/security/credentials.hpp>
-#include <understudy/timing/profiles.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_options.hpp>
+#include <understudy/detail/runtime/timing/profiles.hpp>
+#include <understudy/options/cluster_key.hpp>
+#include <understudy/options/credentials.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -63,5 +63,5 @@ inline void set_timing(tcp_options& o, timing to) {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/transport/tcp_options_engine.hpp>
+#include <understudy/detail/runtime/transport/tcp_options.ipp>
 #endif

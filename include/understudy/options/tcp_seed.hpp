@@ -6,7 +6,7 @@
 
 #include <understudy/api/contact.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 
 #include <string_view>
 
@@ -19,5 +19,5 @@ namespace understudy {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/transport/tcp_seed_engine.hpp>
+#include <understudy/detail/runtime/transport/tcp_seed.ipp>
 #endif

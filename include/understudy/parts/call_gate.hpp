@@ -4,11 +4,11 @@
 /// \file
 /// A ready-made part that checks typed commands and queries in front of the forwarder.
 
-#include <understudy/forwarding/duplicate_filter.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/request_forwarder/duplicate_filter.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/parts/make_part.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/wire/watch.hpp>
 
 #include <concepts>
 #include <string_view>

@@ -7,9 +7,9 @@
 /// The `source` of a part is an object that each node copies, or a function that takes a
 /// `const part_context&` and returns the object.
 
-#include <understudy/forwarding/forwarder.hpp>
-#include <understudy/listener/puller.hpp>
-#include <understudy/membership/monitor.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/typed_part.hpp>
 

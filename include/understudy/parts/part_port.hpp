@@ -5,10 +5,10 @@
 /// The interface through which a node and the simulator call a part of any type.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/routing.hpp>
-#include <understudy/forwarding/options.hpp>
-#include <understudy/listener/options.hpp>
-#include <understudy/membership/options.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/options/forwarder_options.hpp>
+#include <understudy/options/monitor_options.hpp>
+#include <understudy/options/puller_options.hpp>
 
 #include <bitset>
 #include <cstdint>

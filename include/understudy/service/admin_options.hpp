@@ -4,14 +4,14 @@
 /// \file
 /// The options of an `admin_port`.
 
-#include <understudy/admin/event_log.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/http/http_limits.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
+#include <understudy/detail/service/http/http_limits.hpp>
+#include <understudy/detail/service/http/port_options.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/port_options.hpp>
 #include <understudy/json/service_description.hpp>
-#include <understudy/observe/metric.hpp>
 #include <understudy/service/authorize.hpp>
+#include <understudy/status/metric.hpp>
 
 #include <concepts>
 #include <functional>

@@ -14,7 +14,7 @@
 
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/node.hpp>
 #include <understudy/service/admin_options.hpp>
@@ -102,5 +102,5 @@ private:
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/service/admin_port_engine.hpp>
+#include <understudy/detail/service/process/admin_port.ipp>
 #endif

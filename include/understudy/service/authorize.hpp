@@ -4,7 +4,7 @@
 /// \file
 /// The types of `admin_options::authorize`. docs/developing/json.md is the manual.
 
-#include <understudy/api/node_body.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/machine.hpp>
 

@@ -4,14 +4,14 @@
 /// \file
 /// The options of `run_service`, and the functions that read them.
 
-#include <understudy/admin/event_log.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
 #include <understudy/options/program_option.hpp>
+#include <understudy/options/tcp_options.hpp>
 #include <understudy/service/admin_options.hpp>
-#include <understudy/transport/tcp_options.hpp>
 
 #include <chrono>
 #include <string>
@@ -79,5 +79,5 @@ service_options_from(caf::actor_system_config& config, int argc, const char* con
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/service/service_options_engine.hpp>
+#include <understudy/detail/service/process/service_options.ipp>
 #endif

@@ -6,7 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/node_event.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 
 #include <cstdint>
 #include <functional>
@@ -109,5 +109,5 @@ UNDERSTUDY_SEAM void log_to_stderr(std::string_view line);
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/observe/events_engine.hpp>
+#include <understudy/detail/runtime/observe/events.ipp>
 #endif

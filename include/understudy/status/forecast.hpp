@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/tools/enum_text.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/membership/seats/plan_result.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
 
 #include <cstdint>
 #include <optional>

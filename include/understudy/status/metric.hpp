@@ -4,8 +4,8 @@
 /// \file
 /// A metric with its current values. The library and applications use the same type.
 
-#include <understudy/core/tools/enum_text.hpp>
 #include <understudy/core/tools/latency_histogram.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
 
 #include <cstdint>
 #include <initializer_list>

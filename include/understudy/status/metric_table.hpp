@@ -7,17 +7,17 @@
 ///
 /// A metric is a row in this file. A row can read every field of these counters:
 ///
-/// - `s.measures.core`: raft/counters.hpp
+/// - `s.measures.core`: raft_core/counters.hpp
 /// - `s.measures.replica`: replica/counters.hpp
 /// - `s.measures.store`: storage/counters.hpp
-/// - `s.measures.calls` and `s.reconciled`: forwarding/counters.hpp
-/// - `s.pulls`: listener/counters.hpp
+/// - `s.measures.calls` and `s.reconciled`: request_forwarder/counters.hpp
+/// - `s.pulls`: listener_puller/counters.hpp
 /// - `s.connections`: core/connection_counters.hpp
 
-#include <understudy/core/certificate_dates.hpp>
-#include <understudy/core/error_counts.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/detail/base/core/error_counts.hpp>
+#include <understudy/status/metric.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>
 #include <understudy/version.hpp>

@@ -5,7 +5,7 @@
 /// Reads the metrics of a node from its status. node.hpp has `prometheus_text` for the node itself.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/status/metric.hpp>
 #include <understudy/status/status.hpp>
 
 #include <string>
@@ -28,5 +28,5 @@ namespace understudy {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/status/node_metrics_engine.hpp>
+#include <understudy/detail/runtime/status/node_metrics.ipp>
 #endif

@@ -4,25 +4,25 @@
 /// \file
 /// Defines the status that a node reports about itself and its cluster.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/connection_counters.hpp>
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/core/sync_time.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/forwarding/counters.hpp>
-#include <understudy/listener/counters.hpp>
-#include <understudy/membership/leave_step.hpp>
-#include <understudy/raft/counters.hpp>
-#include <understudy/replica/counters.hpp>
-#include <understudy/storage/counters.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/detail/base/core/connection_counters.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/cluster/replica/counters.hpp>
+#include <understudy/detail/cluster/storage/counters.hpp>
+#include <understudy/detail/engine/listener_puller/counters.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/leave_step.hpp>
+#include <understudy/detail/engine/raft_core/counters.hpp>
+#include <understudy/detail/engine/request_forwarder/counters.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -245,5 +245,5 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_status& s
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/status/status_engine.hpp>
+#include <understudy/detail/runtime/status/status.ipp>
 #endif

@@ -14,12 +14,12 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/log/store_write.hpp>
-#include <understudy/storage/counters.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/log/store_write.hpp>
+#include <understudy/detail/cluster/storage/counters.hpp>
+#include <understudy/detail/cluster/storage/retirement.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/log_store.hpp>
-#include <understudy/storage/retirement.hpp>
 
 #include <chrono>
 #include <concepts>

@@ -14,11 +14,11 @@
 /// The layout of a content never changes. A new layout gets a new `content_tag`, and the old layout
 /// stays readable.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/little_endian.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/wire/containers.hpp>
+#include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/containers.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -5,11 +5,11 @@
 /// Defines the raft core's requirements for stable storage.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/log_space.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
-#include <understudy/core/log/store_write.hpp>
-#include <understudy/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/log/log_space.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/log/store_write.hpp>
+#include <understudy/detail/base/core/log/stored_run.hpp>
 
 #include <concepts>
 #include <cstdint>

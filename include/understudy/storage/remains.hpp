@@ -6,12 +6,12 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/divergence.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/log/stored_run.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
 #include <understudy/storage/load_progress.hpp>
 
 #include <algorithm>
@@ -110,5 +110,5 @@ inline constexpr std::int64_t recovery_jump_min = std::int64_t{1} << 40;
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/recovery/remains_engine.hpp>
+#include <understudy/detail/runtime/recovery/remains.ipp>
 #endif

@@ -6,9 +6,9 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/storage/load_progress.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <cstddef>
 #include <span>
@@ -39,5 +39,5 @@ save_remains(const remains& what, const std::string& path, if_exists then = if_e
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/recovery/remains_image_engine.hpp>
+#include <understudy/detail/runtime/recovery/remains_image.ipp>
 #endif

@@ -11,8 +11,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <cstddef>
 #include <ostream>
@@ -47,5 +47,5 @@ inline std::ostream& operator<<(std::ostream& out, const recovery_choice& what) 
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/recovery/survivors_engine.hpp>
+#include <understudy/detail/runtime/recovery/survivors.ipp>
 #endif

@@ -28,10 +28,10 @@
 /// docs/developing/combining.md.
 
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/structures/combined/change.hpp>
+#include <understudy/detail/structures/combined/port.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/structures/combined/change.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
-#include <understudy/structures/combined/port.hpp>
 #include <understudy/structures/combined/transaction.hpp>
 #include <understudy/structures/combined/version_table.hpp>
 

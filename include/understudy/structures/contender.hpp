@@ -14,9 +14,9 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/following/error_table.hpp>
+#include <understudy/detail/structures/polling/error_table.hpp>
+#include <understudy/detail/structures/tables/pause_watch.hpp>
 #include <understudy/structures/lease.hpp>
-#include <understudy/structures/pause_watch.hpp>
 
 #include <algorithm>
 #include <chrono>

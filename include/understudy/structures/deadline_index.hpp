@@ -4,7 +4,7 @@
 /// \file
 /// Orders the keys of a structure by their deadlines.
 
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_set.hpp>
 #include <understudy/core/time.hpp>
 
 #include <optional>

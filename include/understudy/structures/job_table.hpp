@@ -4,8 +4,8 @@
 /// \file
 /// Stores the jobs of all queues, and finds them by their state.
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/structures/deadline_index.hpp>

@@ -5,8 +5,8 @@
 /// Describes the wait for a lock or a job, and translates between it and a `contender`.
 
 #include <understudy/change.hpp>
-#include <understudy/core/library_message.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/library_message.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/lease.hpp>
 

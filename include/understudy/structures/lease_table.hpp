@@ -4,13 +4,13 @@
 /// \file
 /// Stores the holders and the waiters of each lock or queue, with their deadlines.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/structures/tables/key_spelling.hpp>
+#include <understudy/detail/structures/tables/rising_numbers.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/deadline_index.hpp>
-#include <understudy/structures/key_spelling.hpp>
 #include <understudy/structures/lease.hpp>
-#include <understudy/structures/rising_numbers.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

@@ -13,11 +13,11 @@
 /// never change.
 
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/structures/tables/key_table.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/key_limits.hpp>
-#include <understudy/structures/key_table.hpp>
 #include <understudy/structures/token_bucket.hpp>
 
 #include <cstdint>

@@ -7,15 +7,15 @@
 /// named.hpp runs the actors and calls them. docs/developing/named-actors.md is the manual.
 
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/named/mailboxes/caller_requests.hpp>
+#include <understudy/detail/named/mailboxes/history.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/journal_requests.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
+#include <understudy/detail/structures/combined/carrier.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/combined/carrier.hpp>
-#include <understudy/structures/mailboxes/caller_requests.hpp>
-#include <understudy/structures/mailboxes/history.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/journal_requests.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
@@ -199,5 +199,5 @@ private:
 #ifdef UNDERSTUDY_COMPILED
 UNDERSTUDY_COMPILED_MACHINE(understudy::structures::mailboxes);
 #else
-#include <understudy/structures/compiled/mailboxes_engine.hpp>
+#include <understudy/detail/named/mailboxes/compiled/mailboxes.ipp>
 #endif

@@ -13,14 +13,14 @@
 /// docs/developing/structures.md is the manual. The bytes and the effect of a released command
 /// never change.
 
-#include <understudy/core/library_message.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/library_message.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/structures/tables/key_table.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/key_limits.hpp>
 #include <understudy/structures/key_range.hpp>
-#include <understudy/structures/key_table.hpp>
 #include <understudy/structures/revision.hpp>
 
 #include <algorithm>

@@ -15,10 +15,10 @@
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/structures/tables/job_board.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/job_board.hpp>
 #include <understudy/structures/lease.hpp>
 #include <understudy/structures/queue_requests.hpp>
 

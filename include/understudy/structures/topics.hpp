@@ -12,11 +12,11 @@
 /// coordination/topic_client.hpp subscribes to them, and docs/developing/topics.md is the manual.
 /// The bytes and the effect of a released command never change.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/structures/tables/event_index.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/topics/event_index.hpp>
 #include <understudy/structures/topics/requests.hpp>
 #include <understudy/structures/topics/topic_batch.hpp>
 

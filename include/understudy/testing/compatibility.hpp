@@ -5,8 +5,9 @@
 /// Checks that a build of a state machine and its kinds can run beside its earlier releases.
 ///
 /// \code
-///   check_compatibility<inventory>("tests/releases", restock{.sku = "nut", .by = 3});
-///   check_compatibility<shop, cart, invoice>("tests/releases"); // with kinds of named actors
+///   check_compatibility<inventory>("tests/system/releases", restock{.sku = "nut", .by = 3});
+///   check_compatibility<shop, cart, invoice>("tests/system/releases"); // with kinds of named
+///   actors
 /// \endcode
 ///
 /// The directory has one file for each `machine_version`. A file records the layouts of all types.
@@ -17,17 +18,17 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/seam.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/testing/releases/for_each_request.hpp>
+#include <understudy/detail/testing/releases/forgotten_fields.hpp>
+#include <understudy/detail/testing/releases/kind_lines.hpp>
+#include <understudy/detail/testing/releases/layout.hpp>
+#include <understudy/detail/testing/releases/release_file.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/replica/thrown_by.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
-#include <understudy/testing/releases/for_each_request.hpp>
-#include <understudy/testing/releases/forgotten_fields.hpp>
-#include <understudy/testing/releases/kind_lines.hpp>
-#include <understudy/testing/releases/layout.hpp>
-#include <understudy/testing/releases/release_file.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <cstdint>
 #include <filesystem>
@@ -282,5 +283,5 @@ template <state_machine M, class... Kinds, class... Arguments>
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/testing/releases/compatibility_engine.hpp>
+#include <understudy/detail/testing/releases/compatibility.ipp>
 #endif

@@ -8,12 +8,12 @@
 /// process has one `faulty_directory`. After the disk's `crash` or `kill`, the directory and its
 /// open files refuse every call. A new process creates its own `faulty_directory`.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/testing/disks/disk_operation.hpp>
-#include <understudy/testing/disks/faulty_disk.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/testing/disks/disk_operation.hpp>
+#include <understudy/detail/testing/disks/faulty_disk.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -5,6 +5,6 @@
 /// Includes the models whose histories can be checked: a compare-and-set register, texts under
 /// keys, and any replicable state machine. model_rules.hpp lists the requirements for a new model.
 
-#include <understudy/testing/checker/key_value_model.hpp> // IWYU pragma: export
-#include <understudy/testing/checker/machine_model.hpp>   // IWYU pragma: export
-#include <understudy/testing/checker/register_model.hpp>  // IWYU pragma: export
+#include <understudy/detail/testing/checker/key_value_model.hpp> // IWYU pragma: export
+#include <understudy/detail/testing/checker/machine_model.hpp>   // IWYU pragma: export
+#include <understudy/detail/testing/checker/register_model.hpp>  // IWYU pragma: export

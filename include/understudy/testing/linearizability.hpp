@@ -16,11 +16,11 @@
 /// call and its return. All replies follow from the order of these moments. Each key is checked
 /// separately, which gives the same result (Herlihy and Wing: linearizability is local).
 
-#include <understudy/testing/checker/linearization_search.hpp>
-#include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/checker/operation_history.hpp>
-#include <understudy/testing/checker/operation_spans.hpp>
-#include <understudy/testing/checker/search_limits.hpp>
+#include <understudy/detail/testing/checker/linearization_search.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/operation_history.hpp>
+#include <understudy/detail/testing/checker/operation_spans.hpp>
+#include <understudy/detail/testing/checker/search_limits.hpp>
 
 #include <algorithm>
 #include <cstddef>

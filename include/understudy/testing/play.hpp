@@ -5,7 +5,7 @@
 /// Executes the commands of a script in order, and compares their results with the recorded ones.
 /// The simulator checks all its rules after every event.
 
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -43,5 +43,5 @@ struct played {
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/testing/scripts/play_engine.hpp>
+#include <understudy/detail/testing/scripts/play.ipp>
 #endif

@@ -20,14 +20,14 @@
 /// A broken rule ends the run, so every call that lets time pass may throw `run_failed`. The
 /// exception reports the violation, the events before it, and the status of each node.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/testing/simulator/first_machine.hpp>
+#include <understudy/detail/testing/simulator/simulated_run.hpp>
+#include <understudy/detail/testing/simulator/typed_calls.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/testing/simulator/first_machine.hpp>
-#include <understudy/testing/simulator/simulated_run.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
-#include <understudy/testing/simulator/typed_calls.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <cstdint>
 #include <utility>

@@ -9,9 +9,9 @@
 /// \endcode
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/testing/disks/store_workload.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/disks/store_workload.hpp>
 
 #include <cstddef>
 #include <cstdint>

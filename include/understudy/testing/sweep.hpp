@@ -4,11 +4,11 @@
 /// \file
 /// Executes many random runs on all cores, for the tests and the simulator's program.
 
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/testing/sweeps/plan_cuts.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/testing/sweeps/run_summary.hpp>
 #include <understudy/parts/node_part.hpp>
-#include <understudy/testing/sweeps/plan_cuts.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
-#include <understudy/testing/sweeps/run_summary.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -82,5 +82,5 @@ inline constexpr std::uint64_t telling_sweep_min = 500;
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/testing/sweeps/sweep_engine.hpp>
+#include <understudy/detail/testing/sweeps/sweep.ipp>
 #endif

@@ -4,7 +4,7 @@
 /// \file
 /// Converts the events read from a file into the operations of a model.
 
-#include <understudy/testing/checker/operation_history.hpp>
+#include <understudy/detail/testing/checker/operation_history.hpp>
 #include <understudy/testing/edn.hpp>
 #include <understudy/testing/history_formats.hpp>
 #include <understudy/testing/history_models.hpp>

@@ -8,9 +8,9 @@
 /// and its memory use is proportional to the input (SEC6).
 
 #include <understudy/core/errors.hpp>
-#include <understudy/wire/archive.hpp>
-#include <understudy/wire/containers.hpp>
-#include <understudy/wire/polymorphic.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/containers.hpp>
+#include <understudy/detail/base/wire/polymorphic.hpp>
 
 #include <cereal/types/array.hpp>
 #include <cereal/types/chrono.hpp>

@@ -12,9 +12,9 @@
 ///   };
 /// \endcode
 
+#include <understudy/detail/base/wire/caf_overloads.hpp>
+#include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/added_in.hpp>
-#include <understudy/wire/caf_overloads.hpp>
-#include <understudy/wire/spelling.hpp>
 
 #include <cereal/cereal.hpp>
 

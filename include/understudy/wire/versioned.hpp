@@ -13,9 +13,9 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/wire/added_in.hpp>
-#include <understudy/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <atomic>
@@ -195,5 +195,5 @@ template <codable T>
 } // namespace understudy::wire
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/wire/versioned_engine.hpp>
+#include <understudy/detail/base/wire/versioned.ipp>
 #endif

@@ -2,7 +2,7 @@
 //
 // The state machine lacks `apply` for one of its commands.
 
-#include <understudy/machine_check.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
 
 #include <map>
 #include <string>

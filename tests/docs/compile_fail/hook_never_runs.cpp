@@ -4,7 +4,7 @@
 //
 // Each hook of a state machine with a wrong signature.
 
-#include <understudy/machine_code.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
 
 #include <optional>
 #include <string>

@@ -2,7 +2,7 @@
 //
 // A command that is listed twice.
 
-#include <understudy/machine_check.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
 
 #include <map>
 #include <string>

@@ -2,7 +2,7 @@
 //
 // A machine of which no snapshot can be written.
 
-#include <understudy/machine_check.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
 
 #include <map>
 #include <string>

@@ -3,16 +3,16 @@
 // Sends malformed bytes to a running node. It must keep serving, with bounded memory.
 // UNDERSTUDY_SEED selects the first seed, UNDERSTUDY_SECONDS sets the duration.
 
-#include <understudy/protocol/frame.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 
-#include "hostile/support/hellos.hpp"
-#include "hostile/support/tls_files.hpp"
-#include "hostile/support/victim.hpp"
-#include "protocol/support/samples.hpp"
+#include "programs/hostile/support/hellos.hpp"
+#include "programs/hostile/support/tls_files.hpp"
+#include "programs/hostile/support/victim.hpp"
 #include "support/environment.hpp"
+#include "unit/cluster/protocol/support/samples.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -4,14 +4,14 @@
 // serving meanwhile.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/security/tls_session.hpp>
+#include <understudy/detail/base/security/tls_session.hpp>
 
 #include <doctest/doctest.h>
 
-#include "hostile/support/hellos.hpp"
-#include "hostile/support/tls_files.hpp"
-#include "hostile/support/victim.hpp"
-#include "protocol/support/samples.hpp"
+#include "programs/hostile/support/hellos.hpp"
+#include "programs/hostile/support/tls_files.hpp"
+#include "programs/hostile/support/victim.hpp"
+#include "unit/cluster/protocol/support/samples.hpp"
 
 #include <algorithm>
 #include <chrono>

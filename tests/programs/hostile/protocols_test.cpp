@@ -2,13 +2,13 @@
 
 // Sends foreign protocols to a node's ports, and the right protocol too slowly.
 
-#include <understudy/security/tls_session.hpp>
+#include <understudy/detail/base/security/tls_session.hpp>
 
 #include <doctest/doctest.h>
 
-#include "hostile/support/hellos.hpp"
-#include "hostile/support/tls_files.hpp"
-#include "hostile/support/victim.hpp"
+#include "programs/hostile/support/hellos.hpp"
+#include "programs/hostile/support/tls_files.hpp"
+#include "programs/hostile/support/victim.hpp"
 
 #include <chrono>
 #include <cstddef>

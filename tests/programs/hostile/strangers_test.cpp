@@ -6,8 +6,8 @@
 
 #include <doctest/doctest.h>
 
-#include "hostile/support/hellos.hpp"
-#include "hostile/support/victim.hpp"
+#include "programs/hostile/support/hellos.hpp"
+#include "programs/hostile/support/victim.hpp"
 #include "support/environment.hpp"
 
 #include <algorithm>

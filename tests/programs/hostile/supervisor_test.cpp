@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "hostile/support/victim.hpp"
+#include "programs/hostile/support/victim.hpp"
 #include "support/child_process.hpp"
 #include "support/notify_socket.hpp"
 #include "support/scratch.hpp"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/node_faults.hpp>
-#include <understudy/http/http_server.hpp>
+#include <understudy/detail/service/http/http_server.hpp>
 #include <understudy/service.hpp>
 
 #include <doctest/doctest.h>

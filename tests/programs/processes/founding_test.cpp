@@ -5,12 +5,12 @@
 //
 // UNDERSTUDY_SEED selects the first round.
 
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include "processes/support/http_clients.hpp"
+#include "programs/processes/support/http_clients.hpp"
 #include "support/environment.hpp"
 #include "support/free_port.hpp"
 #include "support/http_caller.hpp"

@@ -3,13 +3,13 @@
 // A durable node keeps its identity at any address. These tests start copies of its directory
 // beside it and in its place, and restart nodes at other addresses.
 
-#include <understudy/protocol/connection_options.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
 
 #include <doctest/doctest.h>
 
-#include "processes/support/durable_group.hpp"
-#include "processes/support/identity_troubles.hpp"
-#include "processes/support/life_book.hpp"
+#include "programs/processes/support/durable_group.hpp"
+#include "programs/processes/support/identity_troubles.hpp"
+#include "programs/processes/support/life_book.hpp"
 #include "support/environment.hpp"
 #include <signal.h>
 

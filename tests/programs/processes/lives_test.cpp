@@ -8,7 +8,7 @@
 
 #include <doctest/doctest.h>
 
-#include "processes/support/life.hpp"
+#include "programs/processes/support/life.hpp"
 #include "support/environment.hpp"
 
 #include <algorithm>

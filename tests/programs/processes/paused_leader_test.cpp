@@ -6,7 +6,7 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include "processes/support/http_clients.hpp"
+#include "programs/processes/support/http_clients.hpp"
 #include "support/child_process.hpp"
 #include "support/free_port.hpp"
 #include "support/http_caller.hpp"

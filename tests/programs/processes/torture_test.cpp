@@ -7,7 +7,7 @@
 
 #include <doctest/doctest.h>
 
-#include "processes/support/tortured.hpp"
+#include "programs/processes/support/tortured.hpp"
 #include "support/environment.hpp"
 #include "support/mounted.hpp"
 #include "support/scratch.hpp"

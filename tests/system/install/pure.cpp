@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/nonce.hpp>
+#include <understudy/detail/base/security/nonce.hpp>
 #include <understudy/version.hpp>
 
 #include <cereal/archives/binary.hpp>

@@ -1,5 +1,5 @@
 # Unit tests of the alert rules, for `promtool test rules`. Each series has one value a minute.
-rule_files: [../../examples/deploy/alerts.yaml]
+rule_files: [../../../examples/deploy/alerts.yaml]
 evaluation_interval: 1m
 
 tests:

@@ -3,7 +3,7 @@
 #
 # Needs root and iproute2. Each run has its own namespaces, also for the switch. So the real host's
 # network is unchanged, and several runs can overlap.
-. "$(dirname "${BASH_SOURCE[0]}")/../support/harness.bash"
+. "$(dirname "${BASH_SOURCE[0]}")/../../support/harness.bash"
 
 skip() {
   echo "${0##*/}: skipped: $*"

@@ -4,9 +4,9 @@
 //   OLD_PROTOCOL  it founds a cluster as release 0.6.0 does
 //   SMALL_DISK    a directory for its data, which is full while the file SMALL_DISK.full exists
 
+#include <understudy/detail/cluster/storage/store_in.hpp>
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
-#include <understudy/storage/store_in.hpp>
 #include <understudy/structures/combined.hpp>
 
 #include <array>

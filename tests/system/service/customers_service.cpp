@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The service of the tests `customers` and `ui/sites`. Its customers call their own carts. Its
-// exceptions have the word `private`, which no customer may read.
+// The service of the tests `customers` and `programs/ui/sites`. Its customers call their own carts.
+// Its exceptions have the word `private`, which no customer may read.
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>

@@ -1,1 +1,1 @@
-../support/harness.py
+../../support/harness.py

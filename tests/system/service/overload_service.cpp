@@ -8,11 +8,11 @@
 
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/singleton.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
 #include <understudy/named.hpp>
 #include <understudy/parts.hpp>
 #include <understudy/remote_client.hpp>
 #include <understudy/service.hpp>
-#include <understudy/storage/store_in.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/queue.hpp>
 

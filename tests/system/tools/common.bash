@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Gives a test of the tools an empty working directory, and checks for exit status and output.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/../support/harness.bash"
-root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
+. "$(dirname "${BASH_SOURCE[0]}")/../../support/harness.bash"
+root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../..")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"

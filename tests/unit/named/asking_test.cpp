@@ -6,8 +6,8 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <algorithm>
 #include <atomic>

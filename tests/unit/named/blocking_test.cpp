@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/api/node_guests.hpp>
+#include <understudy/detail/named/actors/blocking_pool.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/named.hpp>
 #include <understudy/named/bench.hpp>
-#include <understudy/named/blocking_pool.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/counters.hpp>
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <algorithm>
 #include <atomic>

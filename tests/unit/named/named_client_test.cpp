@@ -4,10 +4,10 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
 #include "support/logged_process.hpp"
 #include "support/scratch.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <algorithm>
 #include <chrono>

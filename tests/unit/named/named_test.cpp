@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/node_faults.hpp>
-#include <understudy/api/node_guests.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/named.hpp>
 #include <understudy/structures/combined.hpp>
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/detached_task.hpp"
 #include "support/eventually.hpp"
 #include "support/logged_process.hpp"
 #include "support/scratch.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <atomic>
 #include <chrono>

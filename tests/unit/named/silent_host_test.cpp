@@ -5,8 +5,8 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <chrono>
 #include <cstdint>

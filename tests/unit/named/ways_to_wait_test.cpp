@@ -2,7 +2,7 @@
 //
 // A table: each way to wait in C++ is a row, and each event that meets a waiter is a column. A new
 // way adds a row to `all_ways`, and a new event adds a test that calls `for_each_way`.
-// tests/service/ways_to_wait has the same columns for HTTP.
+// tests/system/service/ways_to_wait has the same columns for HTTP.
 
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/queue_client.hpp>
@@ -14,9 +14,9 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
 #include "support/free_port.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <algorithm>
 #include <atomic>

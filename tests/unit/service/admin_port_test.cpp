@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/api/node_guests.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/service.hpp>
 #include <understudy/structures/counters.hpp>
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/certificates.hpp"
 #include "support/eventually.hpp"
 #include "support/scratch.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 #include <httplib.h>
 
 #include <atomic>

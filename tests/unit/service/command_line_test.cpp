@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/options/tcp_network.hpp>
 #include <understudy/service/service_options.hpp>
-#include <understudy/transport/tcp_network.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/json/catalog.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/structures/mailboxes.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include "service/support/bank.hpp"
+#include "unit/service/support/bank.hpp"
 #include <httplib.h>
 
 #include <algorithm>

@@ -2,13 +2,13 @@
 //
 // UNDERSTUDY_SEED sets the seed, and UNDERSTUDY_BATCHES the number of batches.
 
-#include <understudy/json/catalog.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 
-#include "service/support/bank.hpp"
 #include "support/environment.hpp"
+#include "unit/service/support/bank.hpp"
 #include <httplib.h>
 
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/service/handler_table.hpp>
+#include <understudy/detail/service/process/handler_table.hpp>
 
 #include <doctest/doctest.h>
 

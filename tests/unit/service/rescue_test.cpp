@@ -3,8 +3,8 @@
 
 #include <doctest/doctest.h>
 
-#include "service/support/bank.hpp"
 #include "support/mounted.hpp"
+#include "unit/service/support/bank.hpp"
 
 #include <filesystem>
 #include <string>

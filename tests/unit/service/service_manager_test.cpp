@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/service/service_manager.hpp>
+#include <understudy/detail/service/process/service_manager.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/replica/unused_fields.hpp>
+#include <understudy/detail/cluster/replica/unused_fields.hpp>
 #include <understudy/structures/combined.hpp>
 
 #include <doctest/doctest.h>

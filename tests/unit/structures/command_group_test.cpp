@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/named/mailboxes/submission.hpp>
+#include <understudy/detail/testing/releases/hex.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/structures/mailboxes/submission.hpp>
-#include <understudy/testing/releases/hex.hpp>
 
 #include <doctest/doctest.h>
 

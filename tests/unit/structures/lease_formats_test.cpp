@@ -3,14 +3,14 @@
 // Compares locks and queues with the recorded bytes of their commands, replies and snapshots.
 // Stored logs depend on those bytes: add samples, and never change a recorded line.
 
+#include <understudy/detail/testing/releases/hex.hpp>
 #include <understudy/structures/locks.hpp>
 #include <understudy/structures/queue.hpp>
 #include <understudy/testing/compatibility.hpp>
-#include <understudy/testing/releases/hex.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/stepped.hpp"
+#include "unit/structures/support/stepped.hpp"
 
 #include <chrono>
 #include <filesystem>

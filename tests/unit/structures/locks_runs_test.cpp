@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/contended_run.hpp"
+#include "unit/structures/support/contended_run.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -3,8 +3,8 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/key_model.hpp"
-#include "structures/support/structure_run.hpp"
+#include "unit/structures/support/key_model.hpp"
+#include "unit/structures/support/structure_run.hpp"
 
 #include <array>
 #include <chrono>

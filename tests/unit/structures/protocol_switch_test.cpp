@@ -2,15 +2,15 @@
 //
 // Clusters that begin with protocol 11 switch their structures to the versions of protocol 12.
 
-#include <understudy/replica/replica.hpp>
-#include <understudy/roster/layout_votes.hpp>
-#include <understudy/status/open_steps.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/runtime/status/open_steps.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/counters.hpp>
 #include <understudy/structures/limiter.hpp>
 #include <understudy/structures/queue.hpp>
 #include <understudy/testing/simulation.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
 
 #include <doctest/doctest.h>
 

@@ -3,8 +3,8 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/contended_run.hpp"
-#include "structures/support/queue_model.hpp"
+#include "unit/structures/support/contended_run.hpp"
+#include "unit/structures/support/queue_model.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/structures/queue.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/stepped.hpp"
+#include "unit/structures/support/stepped.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/fanout/topic_reader.hpp>
+#include <understudy/detail/structures/topics/topic_reader.hpp>
 #include <understudy/structures/topics.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/structure_run.hpp"
+#include "unit/structures/support/structure_run.hpp"
 
 #include <algorithm>
 #include <array>

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/stepped.hpp"
+#include "unit/structures/support/stepped.hpp"
 
 #include <chrono>
 #include <filesystem>

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/limiter.hpp>
 #include <understudy/structures/map.hpp>
 #include <understudy/structures/queue.hpp>
 #include <understudy/testing/compatibility.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/stepped.hpp"
 #include "support/scratch.hpp"
+#include "unit/structures/support/stepped.hpp"
 
 #include <chrono>
 #include <cstdint>

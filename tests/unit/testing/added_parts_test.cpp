@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/testing/simulator/added_parts.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 #include <understudy/parts/call_gate.hpp>
 #include <understudy/testing/simulation.hpp>
-#include <understudy/testing/simulator/added_parts.hpp>
-#include <understudy/testing/simulator/workload.hpp>
 #include <understudy/testing/sweep.hpp>
 
 #include <doctest/doctest.h>

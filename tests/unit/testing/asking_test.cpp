@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/asking.hpp>
+#include <understudy/detail/testing/simulator/asking.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>
-#include <understudy/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

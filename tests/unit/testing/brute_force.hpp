@@ -4,7 +4,7 @@
 /// \file
 /// Checks a short history by trying every order. It shares nothing with the checker but the types.
 
-#include <understudy/testing/checker/operation_history.hpp>
+#include <understudy/detail/testing/checker/operation_history.hpp>
 #include <understudy/testing/history_models.hpp>
 
 #include <cstddef>

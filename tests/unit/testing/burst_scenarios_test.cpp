@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/random_burst.hpp>
-#include <understudy/testing/sweeps/random_storm.hpp>
-#include <understudy/testing/sweeps/random_upset.hpp>
+#include <understudy/detail/testing/sweeps/random_burst.hpp>
+#include <understudy/detail/testing/sweeps/random_storm.hpp>
+#include <understudy/detail/testing/sweeps/random_upset.hpp>
 
 #include <doctest/doctest.h>
 

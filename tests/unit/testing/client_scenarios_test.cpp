@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include <testing/scripted_cluster.hpp>
+#include <unit/testing/scripted_cluster.hpp>
 
 #include <chrono>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/testing/sweeps/random_deployment.hpp>
+#include <understudy/detail/testing/sweeps/random_deployment.hpp>
 
 #include <doctest/doctest.h>
 

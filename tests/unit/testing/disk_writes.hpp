@@ -4,10 +4,10 @@
 /// \file
 /// Builds writes and formats recovered state for the tests of disks.
 
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/event_notes.hpp>
+#include <understudy/detail/testing/simulator/event_notes.hpp>
 
 #include <doctest/doctest.h>
 

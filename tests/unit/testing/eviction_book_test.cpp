@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/eviction_book.hpp>
+#include <understudy/detail/testing/simulator/eviction_book.hpp>
 
 #include <doctest/doctest.h>
 

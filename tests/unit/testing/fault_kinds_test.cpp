@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/fault_kinds.hpp>
+#include <understudy/detail/testing/sweeps/fault_kinds.hpp>
 
 #include <doctest/doctest.h>
 

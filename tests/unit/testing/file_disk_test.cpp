@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/file_disk.hpp>
+#include <understudy/detail/testing/simulator/file_disk.hpp>
 
 #include <doctest/doctest.h>
 
-#include "testing/disk_writes.hpp"
+#include "unit/testing/disk_writes.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -5,10 +5,10 @@
 /// Hand-made valid and invalid node states for the invariant checker.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/testing/simulator/invariants.hpp>
-#include <understudy/testing/simulator/observation.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/testing/simulator/invariants.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
 
 #include <doctest/doctest.h>
 

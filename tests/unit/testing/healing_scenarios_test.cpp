@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/source_trial.hpp>
-#include <understudy/timing/profiles.hpp>
+#include <understudy/detail/runtime/timing/profiles.hpp>
+#include <understudy/detail/testing/sweeps/source_trial.hpp>
 
 #include <doctest/doctest.h>
 
-#include "testing/scripted_cluster.hpp"
+#include "unit/testing/scripted_cluster.hpp"
 
 #include <chrono>
 #include <cstdint>

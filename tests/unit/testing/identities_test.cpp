@@ -3,7 +3,7 @@
 // Random runs of whole nodes with their switchboards. UNDERSTUDY_SEED is the first seed.
 // UNDERSTUDY_SEEDS is the number of runs, which UNDERSTUDY_THIN divides.
 
-#include <understudy/testing/wired/troubles.hpp>
+#include <understudy/detail/testing/wired/troubles.hpp>
 
 #include <doctest/doctest.h>
 

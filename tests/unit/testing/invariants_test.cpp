@@ -2,11 +2,11 @@
 
 // For each rule: nodes that keep it, and the smallest step that breaks it.
 
-#include <understudy/testing/simulator/invariants.hpp>
+#include <understudy/detail/testing/simulator/invariants.hpp>
 
 #include <doctest/doctest.h>
 
-#include <testing/hand_made.hpp>
+#include <unit/testing/hand_made.hpp>
 
 namespace invariants_test {
 

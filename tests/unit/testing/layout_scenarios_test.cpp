@@ -2,13 +2,13 @@
 //
 // Whole nodes that agree on the layout of their types.
 
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 #include <understudy/testing/simulation.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
 
 #include <doctest/doctest.h>
 
-#include "membership/bench.hpp"
-#include "node/builds.hpp"
+#include "unit/engine/membership_monitor/bench.hpp"
+#include "unit/runtime/node/builds.hpp"
 
 #include <chrono>
 #include <cstdint>

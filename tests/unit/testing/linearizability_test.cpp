@@ -4,8 +4,8 @@
 #include <doctest/doctest.h>
 
 #include "support/environment.hpp"
-#include <testing/brute_force.hpp>
-#include <testing/made_history.hpp>
+#include <unit/testing/brute_force.hpp>
+#include <unit/testing/made_history.hpp>
 
 #include <algorithm>
 #include <cstddef>

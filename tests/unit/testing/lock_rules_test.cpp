@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/lock_rules.hpp>
+#include <understudy/detail/testing/sweeps/lock_rules.hpp>
 
 #include <doctest/doctest.h>
 

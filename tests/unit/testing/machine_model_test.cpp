@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/checker/machine_model.hpp>
+#include <understudy/detail/testing/checker/machine_model.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 #include <understudy/testing/linearizability.hpp>
-#include <understudy/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

@@ -5,8 +5,8 @@
 /// Histories of clients that really ran: each operation takes effect at a random moment between its
 /// call and its return, so the history is linearizable.
 
-#include <understudy/testing/checker/operation_history.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/checker/operation_history.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/testing/history_models.hpp>
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,12 +2,12 @@
 
 // Tests whole nodes with broken links, and with the times of each `timing`.
 
-#include <understudy/timing/profiles.hpp>
+#include <understudy/detail/runtime/timing/profiles.hpp>
 
 #include <doctest/doctest.h>
 
 #include <support/environment.hpp>
-#include <testing/scripted_cluster.hpp>
+#include <unit/testing/scripted_cluster.hpp>
 
 #include <algorithm>
 #include <chrono>

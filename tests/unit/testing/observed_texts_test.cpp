@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/checker/observed_texts.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/checker/observed_texts.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 

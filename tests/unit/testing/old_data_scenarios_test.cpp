@@ -2,7 +2,7 @@
 
 // Opens the logs of an earlier release with whole nodes.
 
-#include <understudy/testing/simulator/old_cluster.hpp>
+#include <understudy/detail/testing/simulator/old_cluster.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/checker/operation_history.hpp>
-#include <understudy/testing/checker/register_model.hpp>
+#include <understudy/detail/testing/checker/operation_history.hpp>
+#include <understudy/detail/testing/checker/register_model.hpp>
 
 #include <doctest/doctest.h>
 

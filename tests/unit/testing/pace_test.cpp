@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/pace.hpp>
+#include <understudy/detail/testing/simulator/pace.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/plan_cuts.hpp>
+#include <understudy/detail/testing/sweeps/plan_cuts.hpp>
 
 #include <doctest/doctest.h>
 

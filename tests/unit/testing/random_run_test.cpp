@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/random_run.hpp>
+#include <understudy/detail/testing/sweeps/random_run.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/random_trials.hpp>
+#include <understudy/detail/testing/sweeps/random_trials.hpp>
 
 #include <doctest/doctest.h>
 
-#include "testing/scripted_cluster.hpp"
+#include "unit/testing/scripted_cluster.hpp"
 
 #include <algorithm>
 #include <chrono>

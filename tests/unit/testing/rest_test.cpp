@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 
-#include "testing/scripted_cluster.hpp"
+#include "unit/testing/scripted_cluster.hpp"
 
 #include <cstdint>
 #include <initializer_list>

@@ -2,10 +2,10 @@
 //
 // Nodes with the same options restore a backup in the simulator, under random faults.
 
-#include <understudy/membership/recovery_plan.hpp>
-#include <understudy/recovery/core_remains.hpp>
-#include <understudy/recovery/refounding.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/recovery_plan.hpp>
+#include <understudy/detail/runtime/recovery/core_remains.hpp>
+#include <understudy/detail/runtime/recovery/refounding.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/testing/scripts/script.hpp>
 #include <understudy/testing/play.hpp>
-#include <understudy/testing/scripts/script.hpp>
 
 #include <doctest/doctest.h>
 

@@ -4,10 +4,10 @@
 /// \file
 /// A cluster of whole nodes to play a scenario on.
 
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/seen_counters.hpp>
+#include <understudy/detail/testing/simulator/seen_counters.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
 
 #include <doctest/doctest.h>
 

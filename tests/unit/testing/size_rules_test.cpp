@@ -2,11 +2,11 @@
 
 // I15: for each limit a node that is just within it, and one that is beyond.
 
-#include <understudy/testing/simulator/size_rules.hpp>
+#include <understudy/detail/testing/simulator/size_rules.hpp>
 
 #include <doctest/doctest.h>
 
-#include <testing/hand_made.hpp>
+#include <unit/testing/hand_made.hpp>
 
 #include <cstddef>
 #include <string>

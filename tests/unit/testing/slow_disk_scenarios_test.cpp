@@ -2,7 +2,7 @@
 
 // Tests on whole nodes whose disks are slow or hang, or whose processes pause.
 
-#include <understudy/testing/sweeps/random_slow_disks.hpp>
+#include <understudy/detail/testing/sweeps/random_slow_disks.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/store_in.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 #include <understudy/testing/store_conformance.hpp>
 

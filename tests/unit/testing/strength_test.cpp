@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweeps/strength.hpp>
+#include <understudy/detail/testing/sweeps/strength.hpp>
 
 #include <doctest/doctest.h>
 

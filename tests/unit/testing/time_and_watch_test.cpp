@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/change.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/testing/simulation.hpp>
-#include <understudy/wire/watch.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/trace.hpp>
+#include <understudy/detail/testing/simulator/trace.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

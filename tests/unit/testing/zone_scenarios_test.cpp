@@ -2,9 +2,9 @@
 
 // Tests on whole nodes how zones begin: at a common founding, and after an update.
 
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 

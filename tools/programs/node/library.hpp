@@ -7,36 +7,36 @@
 
 // Helpers for options, tokens and metrics.
 #include <understudy/core/digest.hpp>
-#include <understudy/core/nearest_name.hpp>
 #include <understudy/core/text_file.hpp>
-#include <understudy/observe/metric_text.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/runtime/observe/metric_text.hpp>
 #include <understudy/roster/settings.hpp>
 
 // Requests and responses.
-#include <understudy/admin/admin_types.hpp>
-#include <understudy/admin/event_log.hpp>
-#include <understudy/admin/exit_code.hpp>
-#include <understudy/admin/http_metrics.hpp>
-#include <understudy/admin/probes.hpp>
-#include <understudy/admin/process_metrics.hpp>
-#include <understudy/admin/status_json.hpp>
-#include <understudy/http/call_parameters.hpp>
-#include <understudy/http/entity_tags.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/event_stream.hpp>
-#include <understudy/http/http_limits.hpp>
-#include <understudy/http/http_parameters.hpp>
-#include <understudy/http/http_routes.hpp>
-#include <understudy/http/http_target.hpp>
-#include <understudy/http/io_loop.hpp>
-#include <understudy/http/json_bodies.hpp>
-#include <understudy/http/json_bytes.hpp>
-#include <understudy/http/openapi.hpp>
-#include <understudy/http/port_checks.hpp>
-#include <understudy/http/receipt_headers.hpp>
-#include <understudy/http/session_routes.hpp>
+#include <understudy/detail/service/admin/admin_types.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
+#include <understudy/detail/service/admin/exit_code.hpp>
+#include <understudy/detail/service/admin/http_metrics.hpp>
+#include <understudy/detail/service/admin/probes.hpp>
+#include <understudy/detail/service/admin/process_metrics.hpp>
+#include <understudy/detail/service/admin/status_json.hpp>
+#include <understudy/detail/service/http/call_parameters.hpp>
+#include <understudy/detail/service/http/entity_tags.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/event_stream.hpp>
+#include <understudy/detail/service/http/http_limits.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
+#include <understudy/detail/service/http/http_routes.hpp>
+#include <understudy/detail/service/http/http_target.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
+#include <understudy/detail/service/http/json_bodies.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
+#include <understudy/detail/service/http/openapi.hpp>
+#include <understudy/detail/service/http/port_checks.hpp>
+#include <understudy/detail/service/http/receipt_headers.hpp>
+#include <understudy/detail/service/http/session_routes.hpp>
 
 namespace node_program {
 

@@ -5,7 +5,7 @@
 /// Parses the addresses in `--admin` and `--http`.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
 
 #include <string>
 #include <string_view>

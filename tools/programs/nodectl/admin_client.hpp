@@ -4,8 +4,8 @@
 /// \file
 /// The interface through which nodectl sends requests to nodes. Tests replace it.
 
-#include <understudy/admin/admin_table.hpp>
-#include <understudy/http/http_target.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
+#include <understudy/detail/service/http/http_target.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -5,13 +5,13 @@
 /// Checks a backup and describes its contents.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/recovery/piped_backup.hpp>
-#include <understudy/recovery/rebuild.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/runtime/recovery/piped_backup.hpp>
+#include <understudy/detail/runtime/recovery/rebuild.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include "../node/store/store_machine.hpp"
 #include "json_text.hpp"

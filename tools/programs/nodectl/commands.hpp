@@ -4,12 +4,12 @@
 /// \file
 /// Executes the admin commands of nodectl: chooses the nodes to ask, and prints their replies.
 
-#include <understudy/admin/admin_table.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/recovery/remains_draft.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/recovery/survivors.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/runtime/recovery/remains_draft.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
+#include <understudy/storage/remains_image.hpp>
+#include <understudy/storage/survivors.hpp>
 
 #include <nlohmann/json.hpp>
 

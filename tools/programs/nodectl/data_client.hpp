@@ -4,9 +4,9 @@
 /// \file
 /// Sends the described requests of a service to its admin ports.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/json/json_tree.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/service/json/json_tree.hpp>
 
 #include "admin_client.hpp"
 #include "exit_code.hpp"

@@ -4,8 +4,8 @@
 /// \file
 /// Executes the commands of nodectl that show and repair the data of any service.
 
-#include <understudy/http/http_limits.hpp>
-#include <understudy/http/http_parameters.hpp>
+#include <understudy/detail/service/http/http_limits.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
 
 #include "actor_eraser.hpp"
 #include "actor_requests.hpp"

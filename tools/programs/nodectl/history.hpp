@@ -4,8 +4,8 @@
 /// \file
 /// Prints the commands in the logs of the nodes, for `nodectl history`.
 
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/http/http_parameters.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
 
 #include "data_client.hpp"
 #include "data_text.hpp"

@@ -4,10 +4,10 @@
 
 #include "http_admin_client.hpp"
 
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/http/beast/stream.hpp>
-#include <understudy/http/common_headers.hpp>
-#include <understudy/security/openssl.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
+#include <understudy/detail/service/http/beast/stream.hpp>
+#include <understudy/detail/service/http/common_headers.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -5,7 +5,7 @@
 /// The arguments of the commands of nodectl that read and write keys.
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/http/port_checks.hpp>
+#include <understudy/detail/service/http/port_checks.hpp>
 
 #include <CLI/CLI.hpp>
 

@@ -4,8 +4,8 @@
 /// \file
 /// Converts keys and values, which are any bytes, to and from lines of text and JSON.
 
-#include <understudy/core/hex.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/hex.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -4,9 +4,9 @@
 /// \file
 /// The command line of nodectl.
 
-#include <understudy/admin/admin_table.hpp>
-#include <understudy/core/nearest_name.hpp>
 #include <understudy/core/setting_table.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
 #include <understudy/version.hpp>
 
 #include <CLI/CLI.hpp>

@@ -5,7 +5,7 @@
 /// Keeps `backup --replace` from destroying the last backup of another cluster.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/remains_image.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include <filesystem>
 #include <string>

@@ -5,8 +5,8 @@
 /// Makes a backup that ends before an entry, for `nodectl rescue` and `nodectl backup --before`.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/backup.hpp>
-#include <understudy/recovery/remains_image.hpp>
+#include <understudy/detail/runtime/recovery/backup.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include "backup_contents.hpp"
 #include "options.hpp"

@@ -5,10 +5,10 @@
 /// Writes to the standard output, which may be a pipe.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/piped_backup.hpp>
-#include <understudy/recovery/remains_encoder.hpp>
-#include <understudy/recovery/remains_format.hpp>
-#include <understudy/recovery/remains_image.hpp>
+#include <understudy/detail/runtime/recovery/piped_backup.hpp>
+#include <understudy/detail/runtime/recovery/remains_encoder.hpp>
+#include <understudy/detail/runtime/recovery/remains_format.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include "exit_code.hpp"
 #include <poll.h>

@@ -4,8 +4,8 @@
 /// \file
 /// Shows the table of nodes repeatedly, for `nodectl top`.
 
-#include <understudy/admin/event_log.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
 
 #include "admin_client.hpp"
 #include "options.hpp"

@@ -4,9 +4,9 @@
 /// \file
 /// Names the members of a combined machine, and addresses requests to them.
 
-#include <understudy/core/service_name.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/wire/members.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <algorithm>
 #include <concepts>

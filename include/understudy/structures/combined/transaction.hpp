@@ -16,12 +16,12 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
-#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/structures/combined/version_table.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <algorithm>
 #include <cstddef>

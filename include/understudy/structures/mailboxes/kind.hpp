@@ -20,11 +20,11 @@
 /// kinds of a host count their versions together.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
+#include <understudy/detail/base/wire/request.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_check.hpp>
-#include <understudy/structures/before_switch.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
-#include <understudy/wire/request.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <algorithm>

@@ -5,10 +5,10 @@
 /// Defines the requests that all versions of `mailboxes` have. Replicas never decode a `payload`.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/causes.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <cstddef>

@@ -5,7 +5,7 @@
 /// Defines the limits of `topics`, and its requests that have no payload.
 
 #include <understudy/core/time.hpp>
-#include <understudy/fanout/fetch_events.hpp>
+#include <understudy/detail/structures/topics/fetch_events.hpp>
 #include <understudy/structures/key_range.hpp>
 
 #include <chrono>

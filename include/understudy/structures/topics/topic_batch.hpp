@@ -4,7 +4,7 @@
 /// \file
 /// Defines the message that a subscriber of a topic receives.
 
-#include <understudy/fanout/event_batch.hpp>
+#include <understudy/detail/structures/topics/event_batch.hpp>
 #include <understudy/structures/topics/requests.hpp>
 
 #include <cstddef>

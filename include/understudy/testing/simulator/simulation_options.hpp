@@ -2,14 +2,14 @@
 #pragma once
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/forwarding/options.hpp>
-#include <understudy/listener/options.hpp>
-#include <understudy/membership/options.hpp>
+#include <understudy/detail/testing/simulator/network.hpp>
+#include <understudy/detail/testing/simulator/pace.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/options/core_options.hpp>
+#include <understudy/options/forwarder_options.hpp>
+#include <understudy/options/monitor_options.hpp>
+#include <understudy/options/puller_options.hpp>
 #include <understudy/parts/node_part.hpp>
-#include <understudy/raft/options.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/network.hpp>
-#include <understudy/testing/simulator/pace.hpp>
 
 #include <chrono>
 #include <cstddef>

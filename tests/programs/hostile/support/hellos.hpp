@@ -4,15 +4,15 @@
 /// \file
 /// Test peers that send a hello with a true or false identity.
 
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/hello.hpp>
-#include <understudy/protocol/message_codec.hpp>
-#include <understudy/protocol/start_report.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
+#include <understudy/detail/cluster/protocol/message_codec.hpp>
+#include <understudy/detail/cluster/protocol/start_report.hpp>
 
 #include <doctest/doctest.h>
 
-#include "hostile/support/stranger.hpp"
-#include "protocol/support/stream.hpp"
+#include "programs/hostile/support/stranger.hpp"
+#include "unit/cluster/protocol/support/stream.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -4,9 +4,9 @@
 /// \file
 /// A raw TCP peer that sends data which no node or client would send.
 
-#include <understudy/core/descriptor.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/transport/dialer.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
 
 #include <doctest/doctest.h>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Certificates for the attacked node and its attackers.
 
-#include <understudy/security/tls_context.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
 
 #include <doctest/doctest.h>
 

@@ -7,7 +7,7 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-#include "hostile/support/stranger.hpp"
+#include "programs/hostile/support/stranger.hpp"
 #include "support/child_process.hpp"
 #include "support/environment.hpp"
 #include "support/free_port.hpp"

@@ -6,8 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "processes/support/group_draft.hpp"
-#include "processes/support/http_clients.hpp"
+#include "programs/processes/support/group_draft.hpp"
+#include "programs/processes/support/http_clients.hpp"
 #include "support/child_process.hpp"
 #include "support/free_port.hpp"
 #include "support/http_caller.hpp"

@@ -4,7 +4,7 @@
 /// \file
 /// Draws the command lines of a group of durable nodes.
 
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include "support/free_port.hpp"
 

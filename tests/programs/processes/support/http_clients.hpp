@@ -5,11 +5,11 @@
 /// Clients that continuously write to and read from nodes over HTTP.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <nlohmann/json.hpp>
 
-#include "processes/support/life_book.hpp"
+#include "programs/processes/support/life_book.hpp"
 #include "support/http_caller.hpp"
 
 #include <array>

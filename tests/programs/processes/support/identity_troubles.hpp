@@ -4,11 +4,11 @@
 /// \file
 /// Copies and moves the nodes of a group at random while clients call.
 
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
-#include "processes/support/durable_group.hpp"
-#include "processes/support/http_clients.hpp"
-#include "processes/support/life_book.hpp"
+#include "programs/processes/support/durable_group.hpp"
+#include "programs/processes/support/http_clients.hpp"
+#include "programs/processes/support/life_book.hpp"
 #include <signal.h>
 
 #include <array>

@@ -5,8 +5,8 @@
 /// Plays the life of one group of durable nodes: its founding, faults under client load, and its
 /// end.
 
-#include "processes/support/supervised_group.hpp"
-#include "processes/support/troubles.hpp"
+#include "programs/processes/support/supervised_group.hpp"
+#include "programs/processes/support/troubles.hpp"
 #include "support/scratch.hpp"
 
 #include <algorithm>

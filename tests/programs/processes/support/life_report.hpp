@@ -4,7 +4,7 @@
 /// \file
 /// Collects the injected faults, observations and durations in the life of a group.
 
-#include "processes/support/status_watch.hpp"
+#include "programs/processes/support/status_watch.hpp"
 
 #include <algorithm>
 #include <array>

@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "processes/support/http_clients.hpp"
+#include "programs/processes/support/http_clients.hpp"
 
 #include <chrono>
 #include <cstddef>

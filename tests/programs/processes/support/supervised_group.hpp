@@ -4,11 +4,11 @@
 /// \file
 /// Supervises a group of nodes, stops them on request, and checks the group's guarantees.
 
-#include "processes/support/group_draft.hpp"
-#include "processes/support/http_clients.hpp"
-#include "processes/support/life_book.hpp"
-#include "processes/support/life_report.hpp"
-#include "processes/support/status_watch.hpp"
+#include "programs/processes/support/group_draft.hpp"
+#include "programs/processes/support/http_clients.hpp"
+#include "programs/processes/support/life_book.hpp"
+#include "programs/processes/support/life_report.hpp"
+#include "programs/processes/support/status_watch.hpp"
 #include "support/logged_process.hpp"
 #include <signal.h>
 

@@ -6,9 +6,9 @@
 /// them through the library's client and record the replies.
 
 #include <understudy/client.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

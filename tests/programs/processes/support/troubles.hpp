@@ -4,7 +4,7 @@
 /// \file
 /// Injects node faults, disk losses and admin requests into a group.
 
-#include "processes/support/supervised_group.hpp"
+#include "programs/processes/support/supervised_group.hpp"
 
 #include <algorithm>
 #include <array>

@@ -7,7 +7,7 @@
 /// Include it before any header of the library, and link none of its archives.
 
 #define raft_core newest_core
-#include <understudy/raft/core.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 #undef raft_core
 
 #include <released/core.hpp>

@@ -6,7 +6,7 @@
 #include "either_core.hpp"
 
 // The simulator must come second.
-#include <understudy/testing/sweeps/random_run.hpp>
+#include <understudy/detail/testing/sweeps/random_run.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "release.hpp"
-#include "testing/deployment_runs.hpp"
+#include "unit/testing/deployment_runs.hpp"
 
 namespace deployments_test {
 

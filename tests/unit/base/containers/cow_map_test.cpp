@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/testing/releases/layout.hpp>
+#include <understudy/detail/testing/releases/layout.hpp>
 #include <understudy/wire/versioned.hpp>
 
 // A user may include cereal's header too. Our overloads are the closer match.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_set.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <doctest/doctest.h>

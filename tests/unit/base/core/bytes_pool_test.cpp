@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/tools/bytes_pool.hpp>
+#include <understudy/detail/base/core/tools/bytes_pool.hpp>
 
 #include <doctest/doctest.h>
 

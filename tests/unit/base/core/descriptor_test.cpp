@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/descriptor.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/ensemble.hpp>
+#include <understudy/detail/base/core/ensemble.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/log/entry_run.hpp>
+#include <understudy/detail/base/core/log/entry_run.hpp>
 
 #include <doctest/doctest.h>
 

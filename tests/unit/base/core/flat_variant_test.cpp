@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/tools/flat_variant.hpp>
+#include <understudy/detail/base/core/tools/flat_variant.hpp>
 
 #include <doctest/doctest.h>
 

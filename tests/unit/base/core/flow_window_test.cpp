@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/random.hpp>
-#include <understudy/core/tools/flow_window.hpp>
+#include <understudy/detail/base/core/tools/flow_window.hpp>
 
 #include <doctest/doctest.h>
 

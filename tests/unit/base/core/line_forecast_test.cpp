@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/tools/line_forecast.hpp>
+#include <understudy/detail/base/core/tools/line_forecast.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/log/payload_pool.hpp>
+#include <understudy/detail/base/core/log/payload_pool.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/tools/polling_rule.hpp>
+#include <understudy/detail/base/core/tools/polling_rule.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/routing.hpp>
+#include <understudy/detail/base/core/routing.hpp>
 
 #include <doctest/doctest.h>
 

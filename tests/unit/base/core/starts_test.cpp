@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/starts.hpp>
+#include <understudy/detail/base/core/starts.hpp>
 
 #include <doctest/doctest.h>
 

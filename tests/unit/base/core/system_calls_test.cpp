@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/descriptor.hpp>
-#include <understudy/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/certificate_names.hpp>
+#include <understudy/detail/base/security/certificate_names.hpp>
 
 #include <doctest/doctest.h>
 

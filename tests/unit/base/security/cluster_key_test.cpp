@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/cluster_key.hpp>
+#include <understudy/options/cluster_key.hpp>
 
 #include <doctest/doctest.h>
 

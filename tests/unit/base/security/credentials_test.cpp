@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/credentials.hpp>
-#include <understudy/security/file_changes.hpp>
-#include <understudy/security/tls_session.hpp>
+#include <understudy/detail/base/security/file_changes.hpp>
+#include <understudy/detail/base/security/tls_session.hpp>
+#include <understudy/options/credentials.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/openssl.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/secret_file.hpp>
+#include <understudy/detail/base/security/secret_file.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/side.hpp>
+#include <understudy/detail/base/security/side.hpp>
 
 #include <doctest/doctest.h>
 

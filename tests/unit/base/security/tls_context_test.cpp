@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/tls_context.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
 
 #include <doctest/doctest.h>
 

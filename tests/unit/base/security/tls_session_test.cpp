@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/security/tls_session.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/base/security/tls_session.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <doctest/doctest.h>

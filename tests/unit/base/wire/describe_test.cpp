@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/wire/describe.hpp>
+#include <understudy/detail/base/wire/describe.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
+#include <understudy/detail/base/wire/layout_comparison.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/layout.hpp>
-#include <understudy/wire/layout_comparison.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

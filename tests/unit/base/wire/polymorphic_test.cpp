@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/testing/releases/layout.hpp>
-#include <understudy/wire/polymorphic.hpp>
+#include <understudy/detail/base/wire/polymorphic.hpp>
+#include <understudy/detail/testing/releases/layout.hpp>
 
 #include <cereal/types/memory.hpp>
 #include <doctest/doctest.h>

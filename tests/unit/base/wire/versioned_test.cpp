@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/wire/request.hpp>
+#include <understudy/detail/base/wire/request.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <doctest/doctest.h>

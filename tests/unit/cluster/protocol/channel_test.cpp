@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/channel.hpp>
+#include <understudy/detail/cluster/protocol/channel.hpp>
 
 #include <doctest/doctest.h>
 
-#include "protocol/support/samples.hpp"
-#include "protocol/support/stream.hpp"
 #include "support/certificates.hpp"
 #include "support/scratch.hpp"
+#include "unit/cluster/protocol/support/samples.hpp"
+#include "unit/cluster/protocol/support/stream.hpp"
 
 #include <algorithm>
 #include <cstddef>

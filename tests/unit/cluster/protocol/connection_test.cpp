@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/connection.hpp>
-#include <understudy/security/cluster_key.hpp>
-#include <understudy/security/nonce.hpp>
-#include <understudy/security/secret_file.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/base/security/nonce.hpp>
+#include <understudy/detail/base/security/secret_file.hpp>
+#include <understudy/detail/cluster/protocol/connection.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/options/cluster_key.hpp>
 
 #include <doctest/doctest.h>
 
-#include "protocol/support/samples.hpp"
-#include "protocol/support/slow_wire.hpp"
-#include "protocol/support/stream.hpp"
+#include "unit/cluster/protocol/support/samples.hpp"
+#include "unit/cluster/protocol/support/slow_wire.hpp"
+#include "unit/cluster/protocol/support/stream.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/dial_plan.hpp>
+#include <understudy/detail/cluster/protocol/dial_plan.hpp>
 
 #include <doctest/doctest.h>
 
-#include "protocol/support/exchange_hall.hpp"
+#include "unit/cluster/protocol/support/exchange_hall.hpp"
 
 #include <optional>
 

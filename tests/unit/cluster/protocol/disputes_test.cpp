@@ -2,11 +2,11 @@
 
 // Processes with copies of one directory meet members that know the original.
 
-#include <understudy/protocol/disputes.hpp>
+#include <understudy/detail/cluster/protocol/disputes.hpp>
 
 #include <doctest/doctest.h>
 
-#include "protocol/support/exchange_hall.hpp"
+#include "unit/cluster/protocol/support/exchange_hall.hpp"
 
 #include <cstdint>
 #include <initializer_list>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
 
 #include <doctest/doctest.h>
 

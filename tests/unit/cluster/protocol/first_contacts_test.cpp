@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/first_contacts.hpp>
+#include <understudy/detail/cluster/protocol/first_contacts.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/frame.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 
-#include "protocol/support/stream.hpp"
+#include "unit/cluster/protocol/support/stream.hpp"
 
 #include <algorithm>
 #include <cstddef>

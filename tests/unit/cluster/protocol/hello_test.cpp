@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/hello.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/introduction.hpp>
+#include <understudy/detail/cluster/protocol/introduction.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/introduction.hpp>
-#include <understudy/protocol/message_codec.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/cluster/protocol/introduction.hpp>
+#include <understudy/detail/cluster/protocol/message_codec.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 
-#include "protocol/support/samples.hpp"
 #include "support/same_content.hpp"
 #include "support/zoned.hpp"
+#include "unit/cluster/protocol/support/samples.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/name_book.hpp>
+#include <understudy/detail/cluster/protocol/name_book.hpp>
 
 #include <doctest/doctest.h>
 

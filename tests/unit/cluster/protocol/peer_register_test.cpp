@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/messages.hpp>
-#include <understudy/protocol/peer_register.hpp>
+#include <understudy/detail/cluster/protocol/peer_register.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/send_queue.hpp>
+#include <understudy/detail/cluster/protocol/send_queue.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/switchboard.hpp>
+#include <understudy/detail/cluster/protocol/switchboard.hpp>
 
 #include <doctest/doctest.h>
 
-#include "protocol/support/exchange_hall.hpp"
 #include "support/environment.hpp"
+#include "unit/cluster/protocol/support/exchange_hall.hpp"
 
 #include <algorithm>
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/replica/applied_digests.hpp>
+#include <understudy/detail/cluster/replica/applied_digests.hpp>
 
 #include <doctest/doctest.h>
 

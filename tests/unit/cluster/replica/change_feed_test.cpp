@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/cluster/replica/change_feed.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/replica/change_feed.hpp>
 
 #include <doctest/doctest.h>
 

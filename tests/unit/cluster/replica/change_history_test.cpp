@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/replica/change_history.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/cluster/replica/change_history.hpp>
 
 #include <doctest/doctest.h>
 

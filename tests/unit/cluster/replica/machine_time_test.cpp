@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/change.hpp>
 #include <understudy/core/machine_time.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/replica/query_line.hpp>
+#include <understudy/detail/cluster/replica/query_line.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/carried_failure.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/carried_failure.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/storage/snapshot_writer.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/replica/reply_sums.hpp>
-#include <understudy/structures/before_switch.hpp>
+#include <understudy/detail/base/wire/request.hpp>
+#include <understudy/detail/cluster/replica/reply_sums.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/request.hpp>
 
 #include <doctest/doctest.h>
 

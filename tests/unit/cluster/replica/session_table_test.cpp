@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/random.hpp>
-#include <understudy/replica/session_table.hpp>
+#include <understudy/detail/cluster/replica/session_table.hpp>
 
 #include <doctest/doctest.h>
 

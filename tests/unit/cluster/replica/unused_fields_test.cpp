@@ -3,8 +3,8 @@
 // Replicas of an old and a new build apply one log.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/data_age.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/replica/view_shelf.hpp>
+#include <understudy/detail/base/core/data_age.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/replica/view_shelf.hpp>
 #include <understudy/view.hpp>
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/replica/waiting_queries.hpp>
+#include <understudy/detail/cluster/replica/waiting_queries.hpp>
 
 #include <doctest/doctest.h>
 

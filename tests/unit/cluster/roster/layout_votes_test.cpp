@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/roster/layout_votes.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/roster/spread.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/spread.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
 
 #include <doctest/doctest.h>
 

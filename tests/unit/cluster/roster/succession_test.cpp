@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
 
 #include <doctest/doctest.h>
 
-#include "membership/group.hpp"
+#include "unit/engine/membership_monitor/group.hpp"
 
 #include <memory>
 

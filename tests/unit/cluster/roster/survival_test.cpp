@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/roster/survival.hpp>
+#include <understudy/detail/cluster/roster/survival.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/zone_failures.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/zone_failures.hpp>
 
 #include <doctest/doctest.h>
 

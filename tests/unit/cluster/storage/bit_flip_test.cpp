@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 // Checks that the store detects every flipped bit in its data.
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
 #include "support/environment.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 // The real code on a disk that fails at every byte.
-#include <understudy/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
 #include "support/environment.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <cstddef>
 #include <cstdint>

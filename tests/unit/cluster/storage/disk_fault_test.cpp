@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 // When a disk call fails, the store must keep all confirmed data and confirm nothing more.
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
 #include "support/environment.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/storage/durable_store.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <algorithm>
 #include <cstddef>

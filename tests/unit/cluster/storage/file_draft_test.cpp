@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 
 #include <understudy/core/digest.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/file_draft.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
+#include <understudy/detail/cluster/storage/memory_store.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/file_draft.hpp>
-#include <understudy/storage/image_stream.hpp>
-#include <understudy/storage/memory_store.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Directories that earlier releases wrote, kept in tests/storage/golden/<format version>: each
-// release reads them all. UNDERSTUDY_GOLDEN names a directory to write the newest one to.
+// Directories that earlier releases wrote, kept in tests/unit/cluster/storage/golden/<format
+// version>: each release reads them all. UNDERSTUDY_GOLDEN names a directory to write the newest
+// one to.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <algorithm>
 #include <cstddef>

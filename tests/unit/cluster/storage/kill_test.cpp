@@ -4,10 +4,10 @@
 // full and read-only file systems, if the host allows creating them.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/posix_directory.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/disks/store_workload.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/testing/disks/store_workload.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <doctest/doctest.h>
 

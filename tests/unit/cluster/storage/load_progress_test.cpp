@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/storage/log_writer.hpp>
+#include <understudy/detail/cluster/storage/log_writer.hpp>
 
 #include <doctest/doctest.h>
 

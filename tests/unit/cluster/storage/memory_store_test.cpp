@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/storage/memory_store.hpp>
+#include <understudy/detail/cluster/storage/memory_store.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/storage/peer_file.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/peer_file.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>

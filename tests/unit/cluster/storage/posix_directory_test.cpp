@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
-#include "storage/support/synced_image.hpp"
 #include "support/environment.hpp"
 #include "support/scratch.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
+#include "unit/cluster/storage/support/synced_image.hpp"
 
 #include <algorithm>
 #include <array>

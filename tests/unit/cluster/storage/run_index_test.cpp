@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/run_index.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/run_index.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/storage/service_mark.hpp>
-#include <understudy/storage/store_in.hpp>
+#include <understudy/detail/cluster/storage/service_mark.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>

@@ -2,14 +2,14 @@
 
 // Tests the storage on a real file system while the process lacks descriptors or memory.
 
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
 #include "support/no_descriptors.hpp"
 #include "support/scratch.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <cerrno>
 #include <memory>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/posix_directory.hpp>
-#include <understudy/storage/snapshot_staging.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/snapshot_staging.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
 #include "support/scratch.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <cstddef>
 #include <cstdint>

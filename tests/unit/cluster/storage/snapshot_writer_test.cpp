@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
 
 #include <doctest/doctest.h>
 

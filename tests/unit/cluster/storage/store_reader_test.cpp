@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/storage/store_reader.hpp>
+#include <understudy/detail/cluster/storage/store_reader.hpp>
 
 #include <doctest/doctest.h>
 

@@ -2,12 +2,12 @@
 // A start must refuse files whose checksums match but whose content is wrong. It must also report
 // each failed call, and lose nothing.
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
 #include <doctest/doctest.h>
 
-#include "storage/support/store_workload.hpp"
+#include "unit/cluster/storage/support/store_workload.hpp"
 
 #include <cstddef>
 #include <cstdint>

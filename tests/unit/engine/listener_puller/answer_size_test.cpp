@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/listener/answer_size.hpp>
+#include <understudy/detail/engine/listener_puller/answer_size.hpp>
 
 #include <doctest/doctest.h>
 

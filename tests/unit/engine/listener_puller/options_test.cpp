@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/listener/options.hpp>
+#include <understudy/options/puller_options.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/listener/puller.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/listener/source_choice.hpp>
+#include <understudy/detail/engine/listener_puller/source_choice.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/admin_handler.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/admin_handler.hpp>
 
 #include <doctest/doctest.h>
 

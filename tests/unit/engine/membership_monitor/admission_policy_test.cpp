@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/admission_policy.hpp>
+#include <understudy/options/admission_policy.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/admission.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/admission.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/alone.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/alone.hpp>
 
 #include <doctest/doctest.h>
 

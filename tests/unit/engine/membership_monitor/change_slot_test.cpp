@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/seats/change_slot.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
 
 #include <doctest/doctest.h>
 

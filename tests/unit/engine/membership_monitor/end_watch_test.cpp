@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/administration/end_watch.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/end_watch.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/membership/entering.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/evicting.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/evicting.hpp>
 
 #include <doctest/doctest.h>
 

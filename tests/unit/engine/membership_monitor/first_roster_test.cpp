@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/founding/first_roster.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/first_roster.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/founding/founding_together.hpp>
-#include <understudy/raft/first_entries.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/founding_together.hpp>
+#include <understudy/detail/engine/raft_core/first_entries.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/handing_over.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/handing_over.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/journal.hpp>
+#include <understudy/detail/engine/membership_monitor/journal.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/administration/lag_watch.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/lag_watch.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/leader_probe.hpp>
+#include <understudy/detail/engine/membership_monitor/leader_probe.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/seats/leader_zone.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/leader_zone.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/monitor.hpp>
-#include <understudy/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
 
 #include <doctest/doctest.h>
 

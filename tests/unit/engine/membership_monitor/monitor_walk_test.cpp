@@ -5,8 +5,8 @@
 /// silent and rejoin. Operators evict and pin, and leaders change. A majority always stays alive.
 
 #include <understudy/core/random.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
 
 #include <doctest/doctest.h>
 

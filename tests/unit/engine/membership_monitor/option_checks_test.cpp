@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/option_checks.hpp>
+#include <understudy/detail/engine/membership_monitor/option_checks.hpp>
 
 #include <doctest/doctest.h>
 

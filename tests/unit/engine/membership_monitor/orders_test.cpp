@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/administration/orders.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/orders.hpp>
 
 #include <doctest/doctest.h>
 

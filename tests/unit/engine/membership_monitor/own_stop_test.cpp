@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/leaving/own_stop.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/own_stop.hpp>
 
 #include <doctest/doctest.h>
 

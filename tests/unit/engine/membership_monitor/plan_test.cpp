@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/plan.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan.hpp>
 
 #include <doctest/doctest.h>
 

@@ -5,8 +5,8 @@
 /// evicted, pinned and dropped. Settings and leaders change. Voter changes succeed or are aborted.
 
 #include <understudy/core/random.hpp>
-#include <understudy/membership/plan.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/recovery_plan.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/recovery_plan.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <cstdint>
 

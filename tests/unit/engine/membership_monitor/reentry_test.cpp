@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/entering/reentry.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/reentry.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/leaving/reinstating.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/reinstating.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/entering/relocating.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/relocating.hpp>
 
 #include <doctest/doctest.h>
 

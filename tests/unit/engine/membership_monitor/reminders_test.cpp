@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/entering/reminders.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/reminders.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/replacement_tracker.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/replacement_tracker.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/restoring_together.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/restoring_together.hpp>
 
 #include <doctest/doctest.h>
 

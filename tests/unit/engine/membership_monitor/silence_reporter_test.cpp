@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/administration/silence_reporter.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/silence_reporter.hpp>
 
 #include <doctest/doctest.h>
 

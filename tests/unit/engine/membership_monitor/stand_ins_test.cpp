@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/seats/stand_ins.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/stand_ins.hpp>
 
 #include <doctest/doctest.h>
 

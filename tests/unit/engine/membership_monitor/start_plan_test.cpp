@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/start_plan.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/start_plan.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <cstdint>
 #include <initializer_list>

@@ -4,8 +4,8 @@
 /// \file
 /// The stand-in for the raft cores of one cluster, and for one node's surroundings.
 
-#include <understudy/membership/monitor.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
 
 #include "group.hpp"
 

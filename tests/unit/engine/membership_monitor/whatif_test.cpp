@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/membership/whatif.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/whatif.hpp>
 
 #include <doctest/doctest.h>
 

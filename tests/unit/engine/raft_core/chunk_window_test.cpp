@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/raft/chunk_window.hpp>
+#include <understudy/detail/engine/raft_core/chunk_window.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/command_order.hpp>
+#include <understudy/detail/engine/raft_core/command_order.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/raft/compaction.hpp>
+#include <understudy/detail/engine/raft_core/compaction.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
-#include "raft/support/files.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
+#include "unit/engine/raft_core/support/files.hpp"
 
 #include <algorithm>
 #include <cstdint>

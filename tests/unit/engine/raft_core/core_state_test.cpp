@@ -2,11 +2,11 @@
 
 // Tests how a core resumes from its store. The tests of the roles cover the rest of core_state.hpp.
 
-#include <understudy/raft/core_state.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <memory>
 

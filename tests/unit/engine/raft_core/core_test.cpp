@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/core.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/group.hpp"
-#include "raft/support/walk.hpp"
 #include "support/environment.hpp"
+#include "unit/engine/raft_core/support/group.hpp"
+#include "unit/engine/raft_core/support/walk.hpp"
 
 #include <algorithm>
 #include <cstdint>

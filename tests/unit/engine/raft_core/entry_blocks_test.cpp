@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/entry_blocks.hpp>
+#include <understudy/detail/engine/raft_core/entry_blocks.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/core.hpp>
-#include <understudy/raft/first_entries.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/engine/raft_core/first_entries.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <cstdint>
 #include <memory>

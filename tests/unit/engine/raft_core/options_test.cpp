@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/options.hpp>
+#include <understudy/options/core_options.hpp>
 
 #include <doctest/doctest.h>
 

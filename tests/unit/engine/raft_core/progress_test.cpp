@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/raft/progress.hpp>
+#include <understudy/detail/engine/raft_core/progress.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/quorum.hpp>
+#include <understudy/detail/engine/raft_core/quorum.hpp>
 
 #include <doctest/doctest.h>
 

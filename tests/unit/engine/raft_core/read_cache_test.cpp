@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/raft/read_cache.hpp>
+#include <understudy/detail/engine/raft_core/read_cache.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
-#include "raft/support/files.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
+#include "unit/engine/raft_core/support/files.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -3,12 +3,12 @@
 // Tests reads under a lease, and the rules that voters follow for it. Each rule has a case that
 // fails without it.
 
-#include <understudy/raft/core.hpp>
-#include <understudy/raft/read_lease.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/engine/raft_core/read_lease.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/group.hpp"
+#include "unit/engine/raft_core/support/group.hpp"
 
 #include <cstdint>
 #include <initializer_list>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/replacement.hpp>
+#include <understudy/detail/engine/raft_core/replacement.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/group.hpp"
+#include "unit/engine/raft_core/support/group.hpp"
 
 namespace replacement_test {
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/raft/replication.hpp>
+#include <understudy/detail/engine/raft_core/replication.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/group.hpp"
+#include "unit/engine/raft_core/support/group.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/raft/snapshot_intake.hpp>
-#include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_intake.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/snapshot_loan.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_loan.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/group.hpp"
+#include "unit/engine/raft_core/support/group.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/snapshot_orders.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_orders.hpp>
 
 #include <doctest/doctest.h>
 

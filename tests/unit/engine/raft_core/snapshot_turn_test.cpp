@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/raft/snapshot_turn.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_turn.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/group.hpp"
+#include "unit/engine/raft_core/support/group.hpp"
 
 #include <cstdint>
 #include <set>

@@ -4,11 +4,11 @@
 // The rules come from thesis §4.2.2 and docs/internals/rules.md.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/raft/core.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/group.hpp"
+#include "unit/engine/raft_core/support/group.hpp"
 
 #include <cstdint>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/raft/voting.hpp>
+#include <understudy/detail/engine/raft_core/voting.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <chrono>
 #include <optional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/call_rules.hpp>
+#include <understudy/detail/engine/request_forwarder/call_rules.hpp>
 
 #include <doctest/doctest.h>
 

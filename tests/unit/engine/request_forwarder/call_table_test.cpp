@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/call_table.hpp>
+#include <understudy/detail/engine/request_forwarder/call_table.hpp>
 
 #include <doctest/doctest.h>
 

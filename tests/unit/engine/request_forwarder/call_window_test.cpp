@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/call_window.hpp>
+#include <understudy/detail/engine/request_forwarder/call_window.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/command_copies.hpp>
+#include <understudy/detail/engine/request_forwarder/command_copies.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/duplicate_filter.hpp>
+#include <understudy/detail/engine/request_forwarder/duplicate_filter.hpp>
 
 #include <doctest/doctest.h>
 

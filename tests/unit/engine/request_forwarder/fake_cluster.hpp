@@ -8,10 +8,10 @@
 /// Uncommitted entries are lost or kept. An old leader briefly accepts proposals that never commit.
 /// Messages are lost, duplicated and delayed.
 
-#include <understudy/core/routing.hpp>
-#include <understudy/forwarding/client.hpp>
-#include <understudy/forwarding/forwarder.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/request_forwarder/client.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
 
 #include <algorithm>
 #include <cstdint>

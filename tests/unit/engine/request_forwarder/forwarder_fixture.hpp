@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/forwarding/forwarder.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/known_nodes.hpp>
+#include <understudy/detail/engine/request_forwarder/known_nodes.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/leader_finder.hpp>
+#include <understudy/detail/engine/request_forwarder/leader_finder.hpp>
 
 #include <doctest/doctest.h>
 

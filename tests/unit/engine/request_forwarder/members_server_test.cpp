@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/members_server.hpp>
+#include <understudy/detail/engine/request_forwarder/members_server.hpp>
 
 #include <doctest/doctest.h>
 

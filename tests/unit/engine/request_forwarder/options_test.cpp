@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/options.hpp>
+#include <understudy/options/forwarder_options.hpp>
 
 #include <doctest/doctest.h>
 

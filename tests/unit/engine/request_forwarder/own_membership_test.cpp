@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/own_membership.hpp>
+#include <understudy/detail/engine/request_forwarder/own_membership.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/peer_batches.hpp>
+#include <understudy/detail/engine/request_forwarder/peer_batches.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/reconciling.hpp>
+#include <understudy/detail/engine/request_forwarder/reconciling.hpp>
 
 #include <doctest/doctest.h>
 

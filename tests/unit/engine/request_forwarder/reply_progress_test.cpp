@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/reply_progress.hpp>
+#include <understudy/detail/engine/request_forwarder/reply_progress.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/retry_rule.hpp>
+#include <understudy/detail/engine/request_forwarder/retry_rule.hpp>
 
 #include <doctest/doctest.h>
 

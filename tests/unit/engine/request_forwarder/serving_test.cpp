@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/serving.hpp>
+#include <understudy/detail/engine/request_forwarder/serving.hpp>
 
 #include <doctest/doctest.h>
 

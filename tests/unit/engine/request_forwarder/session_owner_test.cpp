@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/forwarding/session_owner.hpp>
+#include <understudy/detail/engine/request_forwarder/session_owner.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/api/call_slot.hpp>
-#include <understudy/forwarding/ticket_table.hpp>
+#include <understudy/detail/engine/request_forwarder/ticket_table.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
 
 #include <doctest/doctest.h>
 

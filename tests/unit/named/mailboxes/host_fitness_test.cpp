@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/named/host/fitness.hpp>
+#include <understudy/detail/named/host/fitness.hpp>
 
 #include <doctest/doctest.h>
 

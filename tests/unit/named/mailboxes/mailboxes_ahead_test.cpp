@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/structures/mailboxes/run_rules.hpp>
+#include <understudy/detail/named/mailboxes/run_rules.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/host_bench.hpp"
+#include "unit/named/mailboxes/support/host_bench.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <doctest/doctest.h>
 
-#include "structures/support/host_bench.hpp"
+#include "unit/named/mailboxes/support/host_bench.hpp"
 
 #include <atomic>
 #include <chrono>

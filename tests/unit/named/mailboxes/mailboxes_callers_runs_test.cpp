@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/named/calls/name_reader.hpp>
-#include <understudy/named/calls/sender.hpp>
+#include <understudy/detail/named/mailboxes/submission.hpp>
+#include <understudy/detail/named/sender/name_reader.hpp>
+#include <understudy/detail/named/sender/sender.hpp>
 #include <understudy/structures/combined.hpp>
-#include <understudy/structures/mailboxes/submission.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/structure_run.hpp"
+#include "unit/structures/support/structure_run.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/replica/replica.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/named/mailboxes/submission.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/structures/mailboxes/submission.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/post_office.hpp"
+#include "unit/named/mailboxes/support/post_office.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/post_office.hpp"
+#include "unit/named/mailboxes/support/post_office.hpp"
 
 #include <chrono>
 #include <cstdint>

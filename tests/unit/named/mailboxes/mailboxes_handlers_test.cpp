@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/guarded_office.hpp"
+#include "unit/named/mailboxes/support/guarded_office.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/named/host/host.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/named/host/host.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/host_bench.hpp"
+#include "unit/named/mailboxes/support/host_bench.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/chain_handlers.hpp"
-#include "structures/support/money_ledger.hpp"
 #include "support/environment.hpp"
+#include "unit/named/mailboxes/support/chain_handlers.hpp"
+#include "unit/named/mailboxes/support/money_ledger.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/named/host/host.hpp>
+#include <understudy/detail/named/host/host.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/host_bench.hpp"
+#include "unit/named/mailboxes/support/host_bench.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/named/host/host.hpp>
+#include <understudy/detail/named/host/host.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/testing/common/random.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/guarded_office.hpp"
-#include "structures/support/host_bench.hpp"
+#include "unit/named/mailboxes/support/guarded_office.hpp"
+#include "unit/named/mailboxes/support/host_bench.hpp"
 
 #include <algorithm>
 #include <chrono>

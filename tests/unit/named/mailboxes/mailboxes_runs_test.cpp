@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "structures/support/mail_handlers.hpp"
+#include "unit/named/mailboxes/support/mail_handlers.hpp"
 
 #include <algorithm>
 #include <array>

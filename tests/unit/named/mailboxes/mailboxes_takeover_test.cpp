@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/recovery/remains.hpp>
+#include <understudy/storage/remains.hpp>
 #include <understudy/structures/mailboxes.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/post_office.hpp"
+#include "unit/named/mailboxes/support/post_office.hpp"
 
 #include <chrono>
 #include <cstdint>

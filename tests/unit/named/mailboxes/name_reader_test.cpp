@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/named/calls/name_reader.hpp>
+#include <understudy/detail/named/sender/name_reader.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/post_office.hpp"
+#include "unit/named/mailboxes/support/post_office.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/call_intake.hpp>
+#include <understudy/detail/runtime/actors/shell/call_intake.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/directory.hpp>
-#include <understudy/actors/shell/links.hpp>
 #include <understudy/api/config.hpp>
+#include <understudy/detail/runtime/actors/shell/directory.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
 
 #include <doctest/doctest.h>
 

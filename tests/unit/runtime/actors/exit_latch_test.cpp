@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/exit_latch.hpp>
+#include <understudy/detail/runtime/actors/shell/exit_latch.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/node_actors.hpp>
-#include <understudy/actors/shell/incarnations.hpp>
-#include <understudy/actors/shell/message_types.hpp>
-#include <understudy/actors/shell/network.hpp>
 #include <understudy/api/parts.hpp>
+#include <understudy/detail/runtime/actors/node_actors.hpp>
+#include <understudy/detail/runtime/actors/shell/incarnations.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/actors/shell/network.hpp>
 #include <understudy/parts/call_gate.hpp>
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/leave_hooks.hpp>
+#include <understudy/detail/runtime/actors/shell/leave_hooks.hpp>
 
 #include <doctest/doctest.h>
 

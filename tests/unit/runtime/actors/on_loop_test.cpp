@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/on_loop.hpp>
-#include <understudy/actors/shell/workplace.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/detail/runtime/actors/shell/on_loop.hpp>
+#include <understudy/detail/runtime/actors/shell/workplace.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <caf/io/middleman.hpp>
 #include <caf/io/network/multiplexer.hpp>

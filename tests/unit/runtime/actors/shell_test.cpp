@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/node_actors.hpp>
-#include <understudy/actors/shell/links.hpp>
-#include <understudy/actors/shell/shell.hpp>
-#include <understudy/api/node_body.hpp>
 #include <understudy/api/node_faults.hpp>
+#include <understudy/detail/runtime/actors/node_actors.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
+#include <understudy/detail/runtime/actors/shell/shell.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
 
 #include <doctest/doctest.h>
 

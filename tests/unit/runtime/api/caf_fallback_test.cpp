@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/config.hpp>
 #include <understudy/api/machine_type_ids.hpp>
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 
 #include <doctest/doctest.h>
 

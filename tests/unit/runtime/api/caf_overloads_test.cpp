@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Tests wire/caf_overloads.hpp. The tests of that module are built without CAF.
+#include <understudy/detail/base/wire/describe.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/describe.hpp>
 
 #include <caf/all.hpp>
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/api/call_slot.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
 
 #include <doctest/doctest.h>
 

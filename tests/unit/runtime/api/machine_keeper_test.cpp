@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/node_actors.hpp>
-#include <understudy/actors/shell/keeper_task.hpp>
-#include <understudy/actors/shell/links.hpp>
 #include <understudy/api/machine_keeper.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/recovery/sum_file.hpp>
+#include <understudy/detail/runtime/actors/node_actors.hpp>
+#include <understudy/detail/runtime/actors/shell/keeper_task.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/recovery/sum_file.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/parts.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
 #include <understudy/parts/call_gate.hpp>
 
 #include <doctest/doctest.h>

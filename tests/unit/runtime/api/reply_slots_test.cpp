@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/api/reply_slots.hpp>
+#include <understudy/detail/runtime/api/reply_slots.hpp>
 
 #include <doctest/doctest.h>
 

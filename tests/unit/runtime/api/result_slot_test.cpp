@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/api/result_slot.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 
 #include <doctest/doctest.h>
 

@@ -4,7 +4,7 @@
 /// \file
 /// The builds of one state machine, each with one change against the first.
 
-#include <understudy/typed_machine.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
 
 #include <cstdint>
 #include <map>

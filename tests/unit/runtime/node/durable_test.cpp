@@ -2,14 +2,14 @@
 
 // Nodes with a directory restart under their id, with all data that they had confirmed.
 
-#include <understudy/actors/member_handles.hpp>
-#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/node_faults.hpp>
 #include <understudy/client.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/status/own_report.hpp>
 #include <understudy/node.hpp>
-#include <understudy/status/own_report.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/store_in.hpp>
 
 #include <doctest/doctest.h>
 

@@ -7,8 +7,8 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <atomic>
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/node_faults.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>

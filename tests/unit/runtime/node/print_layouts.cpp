@@ -2,7 +2,7 @@
 //
 // Prints the digests of the layouts in builds.hpp, for the test `layout_compilers`.
 
-#include <understudy/wire/layout.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
 
 #include "builds.hpp"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/runtime/recovery/remains_format.hpp>
 #include <understudy/page.hpp>
-#include <understudy/recovery/remains_format.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/understudy.hpp>
 

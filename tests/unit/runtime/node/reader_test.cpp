@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/member_handles.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
 #include <understudy/node.hpp>
 
 #include <doctest/doctest.h>

@@ -4,7 +4,7 @@
 
 #include <understudy/api/node_faults.hpp>
 #include <understudy/node.hpp>
-#include <understudy/recovery/survivors.hpp>
+#include <understudy/storage/survivors.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/observe/event_context.hpp>
-#include <understudy/raft/announcer.hpp>
+#include <understudy/detail/engine/raft_core/announcer.hpp>
+#include <understudy/detail/runtime/observe/event_context.hpp>
 
 #include <doctest/doctest.h>
 

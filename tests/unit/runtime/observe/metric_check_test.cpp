@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/observe/metric_check.hpp>
+#include <understudy/detail/runtime/observe/metric_check.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/observe/metric_text.hpp>
+#include <understudy/detail/runtime/observe/metric_text.hpp>
 
 #include <doctest/doctest.h>
 

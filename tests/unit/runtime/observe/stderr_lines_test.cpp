@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/observe/stderr_lines.hpp>
+#include <understudy/detail/runtime/observe/stderr_lines.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/observe/surveyor.hpp>
+#include <understudy/detail/runtime/observe/surveyor.hpp>
 
 #include <doctest/doctest.h>
 

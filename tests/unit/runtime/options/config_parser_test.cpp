@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/options/config_parser.hpp>
+#include <understudy/detail/runtime/options/config_parser.hpp>
 
 #include <doctest/doctest.h>
 

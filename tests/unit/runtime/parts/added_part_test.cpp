@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/parts/added_part.hpp>
+#include <understudy/detail/runtime/parts/added_part.hpp>
 #include <understudy/parts/make_part.hpp>
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/runtime/parts/part_checks.hpp>
 #include <understudy/parts/make_part.hpp>
-#include <understudy/parts/part_checks.hpp>
 
 #include <doctest/doctest.h>
 

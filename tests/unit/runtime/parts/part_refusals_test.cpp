@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/runtime/parts/part_refusals.hpp>
+#include <understudy/detail/runtime/parts/running_part.hpp>
 #include <understudy/parts/make_part.hpp>
-#include <understudy/parts/part_refusals.hpp>
-#include <understudy/parts/running_part.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/runtime/parts/with_part.hpp>
 #include <understudy/parts/make_part.hpp>
-#include <understudy/parts/with_part.hpp>
 
 #include <doctest/doctest.h>
 

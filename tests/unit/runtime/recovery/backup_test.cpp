@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/recovery/backup.hpp>
-#include <understudy/recovery/remains_image.hpp>
+#include <understudy/detail/runtime/recovery/backup.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/recovery/directory_keeper.hpp>
-#include <understudy/recovery/head_start.hpp>
-#include <understudy/storage/store_in.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
+#include <understudy/detail/runtime/recovery/directory_keeper.hpp>
+#include <understudy/detail/runtime/recovery/head_start.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
 #include "support/scratch.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <filesystem>
 #include <fstream>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/raft/core.hpp>
-#include <understudy/recovery/refounding.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/runtime/recovery/refounding.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/recovery/backup.hpp>
-#include <understudy/recovery/entry_reader.hpp>
-#include <understudy/recovery/remains_encoder.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/storage/store_in.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
+#include <understudy/detail/runtime/recovery/backup.hpp>
+#include <understudy/detail/runtime/recovery/entry_reader.hpp>
+#include <understudy/detail/runtime/recovery/remains_encoder.hpp>
+#include <understudy/storage/remains_image.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
 #include "support/same_content.hpp"
 #include "support/scratch.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -67,8 +67,8 @@ std::string file_of(const remains& what) {
   return std::string{encode_remains(what).text()};
 }
 
-/// Returns the file in version 1, which has no date and one checksum. tests/releases/ has real
-/// ones.
+/// Returns the file in version 1, which has no date and one checksum. tests/system/releases/ has
+/// real ones.
 std::string first_version_of(const remains& what) {
   const auto file = file_of(what);
   const auto pieces = file.substr(16, file.size() - 16 - 8);

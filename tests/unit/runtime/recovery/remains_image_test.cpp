@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
 #include "support/same_content.hpp"
 #include "support/scratch.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 #include <sys/stat.h>
 
 #include <cstddef>

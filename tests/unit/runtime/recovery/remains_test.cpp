@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
-#include <understudy/recovery/core_remains.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/retired_files.hpp>
-#include <understudy/storage/store_in.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/retired_files.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
+#include <understudy/detail/runtime/recovery/core_remains.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
 #include "support/scratch.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <cstdint>
 #include <fstream>

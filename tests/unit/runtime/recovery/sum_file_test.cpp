@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/recovery/sum_file.hpp>
+#include <understudy/detail/runtime/recovery/sum_file.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/status/open_steps.hpp>
+#include <understudy/detail/runtime/status/open_steps.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/status/own_report.hpp>
+#include <understudy/detail/runtime/status/own_report.hpp>
+#include <understudy/detail/runtime/status/status_board.hpp>
 #include <understudy/status/readiness.hpp>
-#include <understudy/status/status_board.hpp>
 
 #include <doctest/doctest.h>
 

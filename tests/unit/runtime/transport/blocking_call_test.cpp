@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/transport/blocking_call.hpp>
+#include <understudy/detail/runtime/transport/blocking_call.hpp>
 
 #include <doctest/doctest.h>
 

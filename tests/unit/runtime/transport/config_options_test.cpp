@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/transport/config_options.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/options/config_options.hpp>
 
 #include <doctest/doctest.h>
 

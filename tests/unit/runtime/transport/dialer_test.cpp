@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/transport/dialer.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
 
 #include <doctest/doctest.h>
 

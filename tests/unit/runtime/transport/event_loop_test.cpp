@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/runtime/transport/event_loop.hpp>
 #include <understudy/node.hpp>
-#include <understudy/transport/event_loop.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <caf/io/broker.hpp>
 #include <caf/io/middleman.hpp>

@@ -4,10 +4,10 @@
 // be linearizable.
 
 #include <understudy/client.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/node.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/transport/read_size.hpp>
+#include <understudy/detail/runtime/transport/read_size.hpp>
 
 #include <doctest/doctest.h>
 

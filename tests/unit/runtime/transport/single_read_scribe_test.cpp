@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/descriptor.hpp>
-#include <understudy/transport/event_loop.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/runtime/transport/event_loop.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <doctest/doctest.h>
 

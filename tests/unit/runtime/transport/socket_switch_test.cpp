@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/core/descriptor.hpp>
-#include <understudy/transport/dialer.hpp>
-#include <understudy/transport/socket_switch.hpp>
-#include <understudy/transport/tcp_network.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
+#include <understudy/detail/runtime/transport/socket_switch.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/shell/network.hpp>
 #include <understudy/api/node_faults.hpp>
 #include <understudy/client.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
+#include <understudy/detail/runtime/actors/shell/network.hpp>
+#include <understudy/detail/runtime/start/last_place.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
+#include <understudy/detail/runtime/transport/tcp_setup.hpp>
 #include <understudy/node.hpp>
-#include <understudy/start/last_place.hpp>
-#include <understudy/storage/store_in.hpp>
-#include <understudy/transport/dialer.hpp>
-#include <understudy/transport/tcp_network.hpp>
-#include <understudy/transport/tcp_setup.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/transport/toml_settings.hpp>
+#include <understudy/detail/runtime/command_line/toml_settings.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/admin/admin_api.hpp>
 #include <understudy/core/setting_table.hpp>
-#include <understudy/membership/admin_handler.hpp>
-#include <understudy/recovery/remains_image.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/admin_handler.hpp>
+#include <understudy/detail/service/admin/admin_api.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

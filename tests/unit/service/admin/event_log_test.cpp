@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/admin/event_log.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/admin/give_up_vote.hpp>
+#include <understudy/detail/service/admin/give_up_vote.hpp>
 
 #include <doctest/doctest.h>
 

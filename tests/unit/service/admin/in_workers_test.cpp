@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/admin/in_workers.hpp>
+#include <understudy/detail/service/admin/in_workers.hpp>
 
 #include <doctest/doctest.h>
 

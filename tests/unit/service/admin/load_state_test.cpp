@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/admin/load_state.hpp>
+#include <understudy/detail/service/admin/load_state.hpp>
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/admin/member_names.hpp>
+#include <understudy/detail/service/admin/member_names.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/entity_tags.hpp>
+#include <understudy/detail/service/http/entity_tags.hpp>
 
 #include <doctest/doctest.h>
 

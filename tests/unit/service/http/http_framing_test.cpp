@@ -3,11 +3,11 @@
 // Tests request boundaries. If the server and a proxy disagree on them, a body is mistaken for a
 // request.
 
-#include <understudy/http/http_server.hpp>
+#include <understudy/detail/service/http/http_server.hpp>
 
 #include <doctest/doctest.h>
 
-#include "hostile/support/stranger.hpp"
+#include "programs/hostile/support/stranger.hpp"
 #include "support/eventually.hpp"
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/http_target.hpp>
+#include <understudy/detail/service/http/http_target.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/io_loop.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/json_check.hpp>
+#include <understudy/detail/service/http/json_check.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/admin/admin_table.hpp>
-#include <understudy/http/port_guard.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
+#include <understudy/detail/service/http/port_guard.hpp>
 
 #include <doctest/doctest.h>
 

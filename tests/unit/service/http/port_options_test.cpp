@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/port_options.hpp>
+#include <understudy/detail/service/http/port_options.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/port_secrets.hpp>
+#include <understudy/detail/service/http/port_secrets.hpp>
 
 #include <doctest/doctest.h>
 

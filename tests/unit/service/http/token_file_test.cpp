@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/token_file.hpp>
+#include <understudy/detail/service/http/token_file.hpp>
 
 #include <doctest/doctest.h>
 

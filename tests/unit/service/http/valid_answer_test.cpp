@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/http/valid_answer.hpp>
+#include <understudy/detail/service/http/valid_answer.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/json/catalog.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/locks.hpp>
 #include <understudy/structures/mailboxes.hpp>
@@ -9,7 +9,7 @@
 
 #include <doctest/doctest.h>
 
-#include "json/support/samples.hpp"
+#include "unit/service/json/support/samples.hpp"
 
 #include <set>
 #include <string>

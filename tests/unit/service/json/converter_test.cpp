@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/json/converter.hpp>
+#include <understudy/detail/service/json/converter.hpp>
 #include <understudy/json/json_codec.hpp>
 
 #include <doctest/doctest.h>
 
-#include "json/support/samples.hpp"
+#include "unit/service/json/support/samples.hpp"
 
 #include <cmath>
 #include <cstring>

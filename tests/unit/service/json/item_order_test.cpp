@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/json/converter.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/detail/base/wire/describe.hpp>
+#include <understudy/detail/service/json/converter.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/wire/describe.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 
+#include <understudy/detail/service/json/obscure_parts.hpp>
 #include <understudy/json/json_codec.hpp>
-#include <understudy/json/obscure_parts.hpp>
 
 #include <doctest/doctest.h>
 
-#include "json/support/cereal_forms.hpp"
+#include "unit/service/json/support/cereal_forms.hpp"
 
 #include <chrono>
 #include <set>

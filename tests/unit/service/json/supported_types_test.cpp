@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/json/catalog.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/json/json_codec.hpp>
 #include <understudy/testing/compatibility.hpp>
 
 #include <cereal/types/complex.hpp>
 #include <doctest/doctest.h>
 
-#include "json/support/cereal_forms.hpp"
 #include "support/scratch.hpp"
+#include "unit/service/json/support/cereal_forms.hpp"
 
 #include <chrono>
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/json/catalog.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/structures/combined.hpp>
 #include <understudy/structures/topics.hpp>
 

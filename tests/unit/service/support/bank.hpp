@@ -8,9 +8,9 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/child_process.hpp"
 #include "support/scratch.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <array>
 #include <atomic>

@@ -4,8 +4,8 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/lease_messages.hpp"
-#include "coordination/support/small_cluster.hpp"
+#include "unit/structures/leases/support/lease_messages.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <chrono>
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/api/node_faults.hpp>
-#include <understudy/api/open_endings.hpp>
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/queue_client.hpp>
+#include <understudy/detail/runtime/api/open_endings.hpp>
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/lease_messages.hpp"
-#include "coordination/support/small_cluster.hpp"
+#include "unit/structures/leases/support/lease_messages.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <chrono>
 #include <future>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/coordination/lease_keeper.hpp>
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/singleton.hpp>
+#include <understudy/detail/structures/leases/lease_keeper.hpp>
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/lease_messages.hpp"
-#include "coordination/support/small_cluster.hpp"
+#include "unit/structures/leases/support/lease_messages.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <atomic>
 #include <chrono>

@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/lease_messages.hpp"
-#include "coordination/support/small_cluster.hpp"
 #include "support/detached_task.hpp"
+#include "unit/structures/leases/support/lease_messages.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <chrono>
 #include <cstdint>

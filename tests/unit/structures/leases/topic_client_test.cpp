@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/actors/member_handles.hpp>
 #include <understudy/coordination/topic_client.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
 #include <understudy/parts.hpp>
 
 #include <doctest/doctest.h>
 
-#include "coordination/support/small_cluster.hpp"
 #include "support/eventually.hpp"
+#include "unit/structures/leases/support/small_cluster.hpp"
 
 #include <functional>
 #include <future>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// tests/structures/topics_runs_test.cpp runs a follower under faults.
+// tests/unit/structures/topics_runs_test.cpp runs a follower under faults.
 
-#include <understudy/following/log_follower.hpp>
+#include <understudy/detail/structures/polling/log_follower.hpp>
 
 #include <doctest/doctest.h>
 

@@ -6,8 +6,8 @@
 
 #include <understudy/structures/lease_request.hpp>
 
-#include "structures/support/contending_process.hpp"
-#include "structures/support/structure_run.hpp"
+#include "unit/structures/support/contending_process.hpp"
+#include "unit/structures/support/structure_run.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -4,11 +4,11 @@
 /// \file
 /// Runs a `contender_pool` in the simulator, as a process with its own clock that can pause or die.
 
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/testing/simulator/pace.hpp>
+#include <understudy/detail/testing/simulator/simulated_run.hpp>
 #include <understudy/structures/contender_pool.hpp>
 #include <understudy/structures/lease_request.hpp>
-#include <understudy/testing/simulator/pace.hpp>
-#include <understudy/testing/simulator/simulated_run.hpp>
-#include <understudy/wire/watch.hpp>
 
 #include <algorithm>
 #include <chrono>

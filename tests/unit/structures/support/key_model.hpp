@@ -4,10 +4,10 @@
 /// \file
 /// Provides the part that the models of the map, the counters and the limiter share.
 
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/key_limits.hpp>
 #include <understudy/structures/key_range.hpp>
-#include <understudy/testing/common/random.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -10,9 +10,9 @@
 /// that it names as `unmodeled`.
 
 #include <understudy/change.hpp>
+#include <understudy/detail/testing/releases/hex.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/testing/releases/hex.hpp>
-#include <understudy/testing/simulator/workload.hpp>
 
 #include <chrono>
 #include <cstdint>

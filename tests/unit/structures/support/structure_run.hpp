@@ -11,16 +11,16 @@
 ///   TEST_CASE("counters follow their model") { check_random_runs<counters_run>(40); }
 /// \endcode
 
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/simulated_run.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_run.hpp>
+#include <understudy/detail/testing/sweeps/run_guest.hpp>
 #include <understudy/testing/sweep.hpp>
-#include <understudy/testing/sweeps/run_guest.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <doctest/doctest.h>
 
-#include "structures/support/modeled.hpp"
 #include "support/environment.hpp"
+#include "unit/structures/support/modeled.hpp"
 
 #include <algorithm>
 #include <chrono>

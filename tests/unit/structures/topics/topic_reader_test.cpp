@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Counts the work of a reader. tests/structures/topics_runs_test.cpp runs it under faults.
+// Counts the work of a reader. tests/unit/structures/topics_runs_test.cpp runs it under faults.
 
-#include <understudy/fanout/topic_reader.hpp>
+#include <understudy/detail/structures/topics/topic_reader.hpp>
 #include <understudy/structures/topics.hpp>
 
 #include <doctest/doctest.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/machine.hpp>

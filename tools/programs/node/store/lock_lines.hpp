@@ -13,8 +13,8 @@
 /// A caller may repeat its request at another node. So only the newest attendant can give up a
 /// place, and only the sole attendant that has confirmed a grant can give that up.
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/structures/lease_table.hpp>
 

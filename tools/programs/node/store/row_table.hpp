@@ -4,7 +4,7 @@
 /// \file
 /// Stores the keys of the table with their values, revisions and leases, and counts their size.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/key_range.hpp>

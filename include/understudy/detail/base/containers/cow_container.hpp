@@ -5,8 +5,8 @@
 /// Provides the members that `cow_map` and `cow_set` have in common. Each does what the member of
 /// `std::map` with its name does.
 
-#include <understudy/containers/cow_iterator.hpp>
-#include <understudy/containers/cow_tree.hpp>
+#include <understudy/detail/base/containers/cow_iterator.hpp>
+#include <understudy/detail/base/containers/cow_tree.hpp>
 
 #include <algorithm>
 #include <compare>

@@ -6,7 +6,7 @@
 ///
 /// Each element has its own allocation. So it never moves, and a copy of a node copies no element.
 
-#include <understudy/containers/string_head.hpp>
+#include <understudy/detail/base/containers/string_head.hpp>
 
 #include <atomic>
 #include <concepts>

@@ -4,7 +4,7 @@
 /// \file
 /// Provides the iterators of the copy-on-write containers.
 
-#include <understudy/containers/cow_element.hpp>
+#include <understudy/detail/base/containers/cow_element.hpp>
 
 #include <concepts>
 #include <cstddef>

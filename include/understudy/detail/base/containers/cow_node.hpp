@@ -6,7 +6,7 @@
 ///
 /// Only the single owner of a node may change it. Changes move pointers, so they never throw.
 
-#include <understudy/containers/cow_element.hpp>
+#include <understudy/detail/base/containers/cow_element.hpp>
 
 #include <algorithm>
 #include <array>

@@ -8,9 +8,9 @@
 /// with a clone. It splits or refills a node before it enters it. Each step leaves a valid tree
 /// with the same elements, so an exception changes nothing.
 
-#include <understudy/containers/cow_element.hpp>
-#include <understudy/containers/cow_node.hpp>
-#include <understudy/containers/string_head.hpp>
+#include <understudy/detail/base/containers/cow_element.hpp>
+#include <understudy/detail/base/containers/cow_node.hpp>
+#include <understudy/detail/base/containers/string_head.hpp>
 
 #include <algorithm>
 #include <array>

@@ -7,8 +7,8 @@
 /// The source of an error cannot do that. A refusal of `apply` is stored, so its bytes never
 /// change, and a released node keeps its texts.
 
-#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/causes.hpp>
 
 #include <cstdint>
 #include <string>

@@ -4,10 +4,10 @@
 /// \file
 /// Derives the age of a node's data from the raft core's view.
 
-#include <understudy/core/freshness.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/freshness.hpp>
 
 #include <algorithm>
 #include <optional>

@@ -7,9 +7,9 @@
 /// An ensemble delivers messages, keeps the wake times and settles each component. It delivers the
 /// notices between its components in the order they were sent, until none is left.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/routing.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/routing.hpp>
 
 #include <algorithm>
 #include <array>

@@ -65,8 +65,8 @@ struct close_session {
 /// Settles the outcome of a request, so that it cannot be applied later. The result is the stored
 /// reply, if there is one. Otherwise the number is used up, and the result is `not_applied`.
 struct settle {
-  /// With this session, the entry is a purge (raft/purging.hpp), which needs `purges_since`. It
-  /// deletes the stored replies and the changes for watchers up to the index `number`.
+  /// With this session, the entry is a purge (raft_core/purging.hpp), which needs `purges_since`.
+  /// It deletes the stored replies and the changes for watchers up to the index `number`.
   static constexpr session_id all_sessions{UINT64_MAX};
   /// From `proofs_since` on, each replica takes a digest of its state at this entry.
   static constexpr session_id compare_states{UINT64_MAX - 1};

@@ -7,12 +7,12 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/http_caller.hpp>
-#include <understudy/core/recorded_layout.hpp>
 #include <understudy/core/request_body.hpp>
-#include <understudy/core/state_answerer.hpp>
-#include <understudy/core/state_check.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/recorded_layout.hpp>
+#include <understudy/detail/base/core/state_answerer.hpp>
+#include <understudy/detail/base/core/state_check.hpp>
 
 #include <cstdint>
 #include <functional>

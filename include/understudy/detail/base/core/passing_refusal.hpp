@@ -10,9 +10,9 @@
 /// A text of the application can look like such a refusal. It then travels with a further space at
 /// its beginning, which the caller removes.
 
-#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/causes.hpp>
 
 #include <algorithm>
 #include <cstddef>

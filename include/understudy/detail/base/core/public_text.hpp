@@ -7,8 +7,8 @@
 /// Private are the texts of exceptions, the names of other actors, and the reasons of operators.
 /// The sources cannot leave them out, because stored texts never change (core/causes.hpp).
 
-#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/causes.hpp>
 
 #include <algorithm>
 #include <string>

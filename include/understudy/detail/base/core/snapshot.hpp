@@ -6,9 +6,9 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -114,5 +114,5 @@ struct snapshot_chunk {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/core/snapshot_engine.hpp>
+#include <understudy/detail/base/core/snapshot.ipp>
 #endif

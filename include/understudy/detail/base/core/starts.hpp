@@ -8,10 +8,10 @@
 /// that began with the same directory therefore have different lists. A directory that was put back
 /// from an old copy lacks a part of what the node has confirmed to other members.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,10 +7,10 @@
 /// A compiler alone lists every requirement that the type does not meet. Here the first one fails a
 /// `static_assert`, in a function with the command or query in its name.
 
-#include <understudy/core/recorded_layout.hpp>
-#include <understudy/core/state_answerer.hpp>
+#include <understudy/detail/base/core/recorded_layout.hpp>
+#include <understudy/detail/base/core/state_answerer.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/versioned.hpp>
 

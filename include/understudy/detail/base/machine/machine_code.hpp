@@ -9,11 +9,11 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/machine_time.hpp>
 #include <understudy/core/machine_version.hpp>
-#include <understudy/core/service_name.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/layout_node.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/wire/archive.hpp>
-#include <understudy/wire/layout_node.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,9 +7,9 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_code.hpp>
-#include <understudy/wire/archive.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,8 +4,8 @@
 /// \file
 /// Reads the dates of certificates.
 
-#include <understudy/core/certificate_dates.hpp>
-#include <understudy/security/openssl.hpp>
+#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
 
 #include <chrono>
 #include <ctime>

@@ -4,8 +4,8 @@
 /// \file
 /// Reads and compares the names in certificates.
 
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/security/openssl.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/core/tools/system_calls.hpp>
-#include <understudy/security/cluster_key.hpp>
-#include <understudy/security/openssl.hpp>
-#include <understudy/security/secret_file.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/options/cluster_key.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
+#include <understudy/detail/base/security/secret_file.hpp>
 
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>

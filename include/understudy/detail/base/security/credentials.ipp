@@ -2,10 +2,10 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/security/credentials.hpp>
-#include <understudy/security/file_changes.hpp>
-#include <understudy/security/tls_context.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/options/credentials.hpp>
+#include <understudy/detail/base/security/file_changes.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
 
 #include <algorithm>
 #include <memory>

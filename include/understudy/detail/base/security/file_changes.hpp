@@ -7,7 +7,7 @@
 /// It looks at the files through their paths, so it also sees an exchange of symbolic links.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/tools/thread_room.hpp>
+#include <understudy/detail/base/core/tools/thread_room.hpp>
 
 #include <sys/stat.h>
 

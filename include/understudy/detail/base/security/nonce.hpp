@@ -5,7 +5,7 @@
 /// Creates numbers that are used only once, so that a proof is valid on only one connection.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/security/openssl.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
 
 #include <openssl/rand.h>
 

@@ -7,8 +7,8 @@
 /// The file is opened first and checked afterwards, so another file cannot take its place in
 /// between.
 
-#include <understudy/core/descriptor.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
 
 #include <fcntl.h>
 #include <openssl/crypto.h>

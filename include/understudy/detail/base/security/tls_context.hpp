@@ -7,14 +7,14 @@
 /// All connections use TLS 1.3. Between nodes and clients, both peers send a certificate. Sessions
 /// are not resumed, so each connection proves that the peer has its key.
 
-#include <understudy/core/certificate_dates.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/security/certificate_expiry.hpp>
-#include <understudy/security/certificate_names.hpp>
-#include <understudy/security/openssl.hpp>
-#include <understudy/security/secret_file.hpp>
-#include <understudy/security/side.hpp>
-#include <understudy/security/tls_files.hpp>
+#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/detail/base/security/certificate_expiry.hpp>
+#include <understudy/detail/base/security/certificate_names.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
+#include <understudy/detail/base/security/secret_file.hpp>
+#include <understudy/detail/base/security/side.hpp>
+#include <understudy/options/tls_files.hpp>
 
 #include <openssl/pem.h>
 

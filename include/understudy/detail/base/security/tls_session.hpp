@@ -17,10 +17,10 @@
 /// \endcode
 
 #include <understudy/core/errors.hpp>
-#include <understudy/security/certificate_names.hpp>
-#include <understudy/security/openssl.hpp>
-#include <understudy/security/side.hpp>
-#include <understudy/security/tls_context.hpp>
+#include <understudy/detail/base/security/certificate_names.hpp>
+#include <understudy/detail/base/security/openssl.hpp>
+#include <understudy/detail/base/security/side.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
 
 #include <algorithm>
 #include <array>

@@ -13,10 +13,10 @@
 /// input, and could return an object of another type.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/tools/bytes_pool.hpp>
+#include <understudy/detail/base/core/tools/bytes_pool.hpp>
+#include <understudy/detail/base/wire/shape.hpp>
+#include <understudy/detail/base/wire/unstorable.hpp>
 #include <understudy/wire/plain_struct.hpp>
-#include <understudy/wire/shape.hpp>
-#include <understudy/wire/unstorable.hpp>
 
 #include <cereal/cereal.hpp>
 #include <cereal/types/common.hpp>

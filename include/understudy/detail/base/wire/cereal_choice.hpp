@@ -4,7 +4,7 @@
 /// \file
 /// Finds the function that cereal calls to write a type to an `output_archive`.
 
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 
 #include <type_traits>
 

@@ -11,7 +11,7 @@
 ///
 /// Decoding refuses a duplicate key in a map or set with unique keys.
 
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 
 #include <algorithm>
 #include <concepts>

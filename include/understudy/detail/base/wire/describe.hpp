@@ -7,11 +7,11 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/wire/cereal_choice.hpp>
+#include <understudy/detail/base/wire/description.hpp>
+#include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/added_in.hpp>
-#include <understudy/wire/cereal_choice.hpp>
-#include <understudy/wire/description.hpp>
 #include <understudy/wire/not_stored.hpp>
-#include <understudy/wire/spelling.hpp>
 
 #include <chrono>
 #include <concepts>

@@ -5,9 +5,9 @@
 /// Describes the encoding of a type as data. wire/describe.hpp makes such descriptions.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/wire/archive.hpp>
-#include <understudy/wire/spelling.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstddef>
@@ -185,5 +185,5 @@ private:
 } // namespace understudy::wire::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/wire/description_engine.hpp>
+#include <understudy/detail/base/wire/description.ipp>
 #endif

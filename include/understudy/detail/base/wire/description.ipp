@@ -4,8 +4,8 @@
 /// \file
 /// Implements `description_builder`, and reads the names that the compiler has spelled.
 
-#include <understudy/core/seam.hpp>
-#include <understudy/wire/description.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/wire/description.hpp>
 
 #include <cxxabi.h>
 

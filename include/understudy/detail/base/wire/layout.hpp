@@ -8,9 +8,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/recorded_layout.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/wire/layout_node.hpp>
+#include <understudy/detail/base/core/recorded_layout.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/wire/layout_node.hpp>
 
 #include <cstdint>
 #include <functional>
@@ -90,5 +90,5 @@ struct build_types {
 } // namespace understudy::wire::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/wire/layout_engine.hpp>
+#include <understudy/detail/base/wire/layout.ipp>
 #endif

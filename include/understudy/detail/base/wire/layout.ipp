@@ -5,13 +5,13 @@
 /// Implements `build_types`.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/core/tools/deep_stack.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/deep_stack.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/layout.hpp>
-#include <understudy/wire/layout_comparison.hpp>
-#include <understudy/wire/layout_tracer.hpp>
-#include <understudy/wire/layout_tree.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
+#include <understudy/detail/base/wire/layout_comparison.hpp>
+#include <understudy/detail/base/wire/layout_tracer.hpp>
+#include <understudy/detail/base/wire/layout_tree.hpp>
 
 #include <algorithm>
 #include <cstddef>

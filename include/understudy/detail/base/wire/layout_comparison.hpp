@@ -8,7 +8,7 @@
 /// one in the bytes, their sign or their unit of time, outside of all types with their own `load`.
 /// Each other difference is a doubt.
 
-#include <understudy/wire/layout_node.hpp>
+#include <understudy/detail/base/wire/layout_node.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,7 +4,7 @@
 /// \file
 /// The layout of a type as a tree, and the interface that builds it.
 
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 
 #include <cstdint>
 #include <string>

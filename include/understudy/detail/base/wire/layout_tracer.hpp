@@ -4,9 +4,9 @@
 /// \file
 /// Builds the layout of a type from the values that its `serialize` passes to the archive.
 
-#include <understudy/core/service_name.hpp>
-#include <understudy/wire/description.hpp>
-#include <understudy/wire/layout_node.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/wire/description.hpp>
+#include <understudy/detail/base/wire/layout_node.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -7,7 +7,7 @@
 /// A kind has three parts: its messages, its queries and its state. A state machine has such a
 /// triple for the combined machine itself, and one for each member.
 
-#include <understudy/wire/layout_node.hpp>
+#include <understudy/detail/base/wire/layout_node.hpp>
 
 #include <algorithm>
 #include <cstddef>

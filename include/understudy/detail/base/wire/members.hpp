@@ -16,8 +16,8 @@
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/wire/request.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/request.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -7,9 +7,9 @@
 /// A command with such a value would erase those fields. The bytes do not show which struct has
 /// them, so each struct of the application in the value counts.
 
-#include <understudy/core/service_name.hpp>
-#include <understudy/wire/archive.hpp>
-#include <understudy/wire/shape.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/shape.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -7,7 +7,7 @@
 /// Such a pointer compiles, and works while it is null. So each one that a `serialize` mentions
 /// enters a list before `main`, and a node reports that list when it starts.
 
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 
 #include <cereal/details/util.hpp>
 

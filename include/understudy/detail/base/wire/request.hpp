@@ -9,7 +9,7 @@
 /// unknown request, and refuse it.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstddef>

@@ -7,9 +7,9 @@
 /// A node records the layout of any state machine this way. wire/describe.hpp cannot do that,
 /// because it passes another archive to each `serialize`, and not every program compiles with it.
 
+#include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/not_stored.hpp>
 #include <understudy/wire/plain_struct.hpp>
-#include <understudy/wire/spelling.hpp>
 
 #include <array>
 #include <chrono>

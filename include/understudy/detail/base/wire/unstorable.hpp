@@ -4,7 +4,7 @@
 /// \file
 /// Gives one short compiler error for a type that cannot be stored, in place of cereal's many.
 
-#include <understudy/wire/spelling.hpp>
+#include <understudy/detail/base/wire/spelling.hpp>
 
 #include <cstddef>
 #include <type_traits>

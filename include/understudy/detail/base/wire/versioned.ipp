@@ -2,10 +2,10 @@
 #pragma once
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/partial_types.hpp>
+#include <understudy/detail/base/wire/partial_types.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstddef>

@@ -6,12 +6,12 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/connection.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/hello.hpp>
-#include <understudy/security/side.hpp>
-#include <understudy/security/tls_context.hpp>
-#include <understudy/security/tls_session.hpp>
+#include <understudy/detail/base/security/side.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
+#include <understudy/detail/base/security/tls_session.hpp>
+#include <understudy/detail/cluster/protocol/connection.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
 
 #include <algorithm>
 #include <cstddef>

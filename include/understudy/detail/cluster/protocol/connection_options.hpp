@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/time.hpp>
-#include <understudy/security/cluster_key.hpp>
+#include <understudy/options/cluster_key.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -19,10 +19,10 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/connection_options.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/route.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/route.hpp>
 
 #include <algorithm>
 #include <map>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/protocol/line_table.hpp>
-#include <understudy/protocol/start_report.hpp>
-#include <understudy/protocol/switchboard_outbox.hpp>
+#include <understudy/detail/cluster/protocol/line_table.hpp>
+#include <understudy/detail/cluster/protocol/start_report.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_outbox.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -11,10 +11,10 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/dial_plan.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/frame_kind.hpp>
-#include <understudy/protocol/switchboard_outbox.hpp>
+#include <understudy/detail/cluster/protocol/dial_plan.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_outbox.hpp>
 
 #include <map>
 #include <set>

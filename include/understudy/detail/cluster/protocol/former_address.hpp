@@ -10,7 +10,7 @@
 /// to time.
 
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -22,7 +22,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/protocol/frame_kind.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
 
 #include <algorithm>
 #include <array>

@@ -5,7 +5,7 @@
 /// Lists the kinds of frames.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/protocol/versions.hpp>
+#include <understudy/detail/cluster/protocol/versions.hpp>
 
 #include <array>
 #include <cstddef>

@@ -9,10 +9,10 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/protocol/connection_options.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/frame_kind.hpp>
-#include <understudy/security/nonce.hpp>
+#include <understudy/detail/base/security/nonce.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

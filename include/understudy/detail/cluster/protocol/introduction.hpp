@@ -28,20 +28,20 @@
 ///
 /// An acceptor with a key sends its service only to a peer that has proved the key.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/service_name.hpp>
-#include <understudy/protocol/connection_options.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/frame_kind.hpp>
-#include <understudy/protocol/hello.hpp>
-#include <understudy/protocol/start_report.hpp>
-#include <understudy/security/certificate_names.hpp>
-#include <understudy/security/cluster_key.hpp>
-#include <understudy/security/nonce.hpp>
-#include <understudy/security/side.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/security/certificate_names.hpp>
+#include <understudy/detail/base/security/nonce.hpp>
+#include <understudy/detail/base/security/side.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
+#include <understudy/detail/cluster/protocol/start_report.hpp>
+#include <understudy/options/cluster_key.hpp>
 
 #include <algorithm>
 #include <cstdint>

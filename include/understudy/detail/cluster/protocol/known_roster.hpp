@@ -6,9 +6,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/hello.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
 
 #include <algorithm>
 #include <cstddef>

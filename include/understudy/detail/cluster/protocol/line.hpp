@@ -3,11 +3,11 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/channel.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/known_roster.hpp>
-#include <understudy/protocol/peer_register.hpp>
-#include <understudy/protocol/start_report.hpp>
+#include <understudy/detail/cluster/protocol/channel.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/known_roster.hpp>
+#include <understudy/detail/cluster/protocol/peer_register.hpp>
+#include <understudy/detail/cluster/protocol/start_report.hpp>
 
 #include <optional>
 #include <string>

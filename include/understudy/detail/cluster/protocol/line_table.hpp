@@ -4,20 +4,20 @@
 /// \file
 /// Keeps the connections of a switchboard, and hands over their writes.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/core/connection_counters.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/channel.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/hello.hpp>
-#include <understudy/protocol/line.hpp>
-#include <understudy/protocol/start_report.hpp>
-#include <understudy/protocol/switchboard_options.hpp>
-#include <understudy/protocol/switchboard_outbox.hpp>
-#include <understudy/security/nonce.hpp>
-#include <understudy/security/side.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/connection_counters.hpp>
+#include <understudy/detail/base/security/nonce.hpp>
+#include <understudy/detail/base/security/side.hpp>
+#include <understudy/detail/cluster/protocol/channel.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
+#include <understudy/detail/cluster/protocol/line.hpp>
+#include <understudy/detail/cluster/protocol/start_report.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_options.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_outbox.hpp>
 
 #include <algorithm>
 #include <bit>

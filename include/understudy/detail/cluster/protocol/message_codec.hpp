@@ -6,10 +6,10 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/frame_kind.hpp>
-#include <understudy/protocol/message_fields.hpp>
-#include <understudy/protocol/message_tails.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
+#include <understudy/detail/cluster/protocol/message_fields.hpp>
+#include <understudy/detail/cluster/protocol/message_tails.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <array>

@@ -4,18 +4,18 @@
 /// \file
 /// Encodes and checks the `fields` of messages (core/messages.hpp) and of admin requests.
 ///
-/// The encoding is part of the protocol, and the files in tests/protocol/golden pin it. Decoding
-/// rejects unknown enum values, except for error codes. An unknown code may come from a later
-/// release, and becomes `outcome_unknown`.
+/// The encoding is part of the protocol, and the files in tests/unit/cluster/protocol/golden pin
+/// it. Decoding rejects unknown enum values, except for error codes. An unknown code may come from
+/// a later release, and becomes `outcome_unknown`.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/entry_run.hpp>
-#include <understudy/core/log/payload_pool.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/core/snapshot.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry_run.hpp>
+#include <understudy/detail/base/core/log/payload_pool.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>

@@ -12,7 +12,7 @@
 /// long as something is sent to it or to one of its places.
 
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
 
 #include <algorithm>
 #include <chrono>

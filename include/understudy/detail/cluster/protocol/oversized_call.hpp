@@ -9,8 +9,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/frame_kind.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>

@@ -25,14 +25,14 @@
 ///
 /// A copy is detected only if a reachable member knows more of the node than the copy does.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/core/starts.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/start_report.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/cluster/protocol/start_report.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <chrono>

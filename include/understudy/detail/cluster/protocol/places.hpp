@@ -6,10 +6,10 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/dial_plan.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/known_roster.hpp>
-#include <understudy/protocol/peer_register.hpp>
+#include <understudy/detail/cluster/protocol/dial_plan.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/known_roster.hpp>
+#include <understudy/detail/cluster/protocol/peer_register.hpp>
 
 #include <algorithm>
 #include <chrono>

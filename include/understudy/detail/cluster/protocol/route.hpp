@@ -9,9 +9,9 @@
 
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/backoff.hpp>
-#include <understudy/protocol/connection_options.hpp>
-#include <understudy/protocol/frame.hpp>
+#include <understudy/detail/base/core/tools/backoff.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -9,8 +9,8 @@
 /// replies wait. Other frames never stop it. Otherwise two peers that both wait for the other to
 /// read would block each other.
 
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/frame_kind.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
 
 #include <cstddef>
 #include <cstdint>

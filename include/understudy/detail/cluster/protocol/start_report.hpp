@@ -6,9 +6,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/frame_kind.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/frame_kind.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>

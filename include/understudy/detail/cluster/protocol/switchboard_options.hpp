@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/protocol/connection_options.hpp>
-#include <understudy/security/credentials.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
+#include <understudy/options/credentials.hpp>
 
 #include <cstddef>
 #include <optional>

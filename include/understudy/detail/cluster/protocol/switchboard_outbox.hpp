@@ -6,9 +6,9 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/dial_plan.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/dial_plan.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -12,8 +12,8 @@
 /// restart at the switch to `proofs_since`, because earlier replies depend on the process.
 
 #include <understudy/core/divergence.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/entry.hpp>
 
 #include <algorithm>
 #include <cstddef>

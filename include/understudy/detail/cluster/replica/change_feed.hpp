@@ -3,9 +3,9 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/replica/change_history.hpp>
-#include <understudy/replica/waiting_queries.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/cluster/replica/change_history.hpp>
+#include <understudy/detail/cluster/replica/waiting_queries.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,8 +4,8 @@
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/watch.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -10,8 +10,8 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/tools/line_forecast.hpp>
-#include <understudy/wire/members.hpp>
+#include <understudy/detail/base/core/tools/line_forecast.hpp>
+#include <understudy/detail/base/wire/members.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -12,7 +12,7 @@
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/wire/containers.hpp>
+#include <understudy/detail/base/wire/containers.hpp>
 
 #include <algorithm>
 #include <cstddef>

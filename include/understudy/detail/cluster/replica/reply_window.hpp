@@ -8,10 +8,10 @@
 /// numbers matters. A ring buffer holds them, indexed by the number modulo its size. A lookup needs
 /// neither a search nor an allocation.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

@@ -17,14 +17,14 @@
 /// and makes that its own with `resume_session`. A member always has exactly one open session.
 /// The limit `sessions_max` binds only callers, because leaked sessions must not stop a node.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_time.hpp>
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/replica/reply_window.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/cluster/replica/reply_window.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

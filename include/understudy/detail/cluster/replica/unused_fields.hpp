@@ -8,8 +8,8 @@
 /// value then depends on when the node was updated, and on the snapshot that it started from.
 
 #include <understudy/core/machine_port.hpp>
-#include <understudy/storage/image_stream.hpp>
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
 
 #include <cstdint>
 #include <memory>

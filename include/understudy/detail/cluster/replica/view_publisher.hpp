@@ -13,8 +13,8 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/replica/view_shelf.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/replica/view_shelf.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,10 +5,10 @@
 /// Passes copies of a state machine from the replica to the threads that read them.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/freshness.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/freshness.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -12,10 +12,10 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/roster/structure_check.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/layout.hpp>
 
 #include <algorithm>
 #include <cstddef>

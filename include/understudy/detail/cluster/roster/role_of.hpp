@@ -7,9 +7,9 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
 
 namespace understudy {
 

@@ -8,14 +8,14 @@
 /// pins of `pin_in_memory`. The raft core decides when a change may start (M1). These functions
 /// decide on the result.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/roster/layout_votes.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/cluster/roster/zone_failures.hpp>
 #include <understudy/roster/settings.hpp>
-#include <understudy/roster/zone_failures.hpp>
 
 #include <algorithm>
 #include <cstddef>

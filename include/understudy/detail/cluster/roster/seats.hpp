@@ -6,7 +6,7 @@
 ///
 /// Every node computes the same result from the same committed entry, without messages. A claim is
 /// not yet a seat, because the configuration determines the voters. The planner
-/// (membership/plan.hpp) reconciles the voters with the claims.
+/// (membership_monitor/seats/plan.hpp) reconciles the voters with the claims.
 ///
 /// The first member of each zone ranks before the second member of any zone, and so on. Among
 /// equals the join order decides. Without zones, the rank is the join order.

@@ -11,8 +11,8 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
 
 #include <algorithm>
 #include <cstddef>

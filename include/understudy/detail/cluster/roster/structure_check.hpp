@@ -8,11 +8,11 @@
 /// commands in the recorded layout can show a version. If they do not, the program must name it.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/core/structure_numbers.hpp>
-#include <understudy/wire/layout.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/structure_numbers.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
 
 #include <algorithm>
 #include <cstdint>

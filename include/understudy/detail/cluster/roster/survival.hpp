@@ -6,12 +6,12 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/spread.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/spread.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -10,7 +10,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -11,10 +11,10 @@
 /// Each file consists of one header. The node overwrites and syncs the first file, then the second.
 /// So one of the two is always intact. Both files also identify the owner of the directory.
 
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/new_file.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
 
 #include <array>
 #include <cstddef>

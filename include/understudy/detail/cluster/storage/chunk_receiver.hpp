@@ -5,9 +5,9 @@
 /// Turns the chunks of a snapshot from another node into a file, or into an image in memory.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/storage/memory_draft.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/cluster/storage/memory_draft.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -9,16 +9,16 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/storage/ballot_pair.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/ballot_pair.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/retired_files.hpp>
+#include <understudy/detail/cluster/storage/segmented_log.hpp>
+#include <understudy/detail/cluster/storage/snapshot_file.hpp>
+#include <understudy/detail/cluster/storage/snapshot_space.hpp>
+#include <understudy/detail/cluster/storage/snapshot_staging.hpp>
+#include <understudy/detail/cluster/storage/store_recovery.hpp>
 #include <understudy/storage/log_store.hpp>
-#include <understudy/storage/retired_files.hpp>
-#include <understudy/storage/segmented_log.hpp>
-#include <understudy/storage/snapshot_file.hpp>
-#include <understudy/storage/snapshot_space.hpp>
-#include <understudy/storage/snapshot_staging.hpp>
-#include <understudy/storage/store_recovery.hpp>
 
 #include <algorithm>
 #include <cstddef>

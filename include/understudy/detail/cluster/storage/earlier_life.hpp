@@ -4,10 +4,10 @@
 /// \file
 /// Decides at startup whether a node resumes from its store or starts under a new id.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
 #include <understudy/storage/any_store.hpp>
 
 #include <utility>

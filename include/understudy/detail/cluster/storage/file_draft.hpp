@@ -5,13 +5,13 @@
 /// Writes a snapshot to an unfinished file, while the log continues.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/piece_file.hpp>
-#include <understudy/storage/snapshot_records.hpp>
-#include <understudy/storage/snapshot_space.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/piece_file.hpp>
+#include <understudy/detail/cluster/storage/snapshot_records.hpp>
+#include <understudy/detail/cluster/storage/snapshot_space.hpp>
 
 #include <atomic>
 #include <cstddef>

@@ -34,8 +34,8 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/little_endian.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/little_endian.hpp>
 
 #include <array>
 #include <cstddef>

@@ -16,13 +16,13 @@
 /// | `aside-0/peers` | the records of other members' starts (peer_file.hpp) |
 /// | `aside-N/` | the log of a previous incarnation (recovery/head_start.hpp) |
 /// | `aside-N/refused` | members have refused that log as a copy (retired_files.hpp) |
-/// | `bootstrap-once` | an operator's request for a new cluster (service/process.hpp) |
+/// | `bootstrap-once` | an operator's request for a new cluster (process/process.hpp) |
 /// | `*.new` | an unfinished file, which the next start removes |
 /// Numbers have 20 digits, so that the names sort by number.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/directory.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
 
 #include <algorithm>
 #include <array>

@@ -7,16 +7,16 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/ballot_pair.hpp>
-#include <understudy/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/ballot_pair.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/log_replay.hpp>
+#include <understudy/detail/cluster/storage/record_reader.hpp>
+#include <understudy/detail/cluster/storage/segment.hpp>
+#include <understudy/detail/cluster/storage/snapshot_file.hpp>
+#include <understudy/detail/cluster/storage/store_recovery.hpp>
+#include <understudy/detail/cluster/storage/synced_mark.hpp>
 #include <understudy/storage/entry_record.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/log_replay.hpp>
-#include <understudy/storage/record_reader.hpp>
-#include <understudy/storage/segment.hpp>
-#include <understudy/storage/snapshot_file.hpp>
-#include <understudy/storage/store_recovery.hpp>
-#include <understudy/storage/synced_mark.hpp>
 
 #include <array>
 #include <cstddef>

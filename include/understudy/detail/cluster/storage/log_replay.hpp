@@ -7,12 +7,12 @@
 /// The records on the disk describe changes: entries were added or dropped. If a crash removes
 /// records at the end, the rest is still a state that the log once had.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/cluster/storage/little_endian.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
+#include <understudy/detail/cluster/storage/record_reader.hpp>
 #include <understudy/storage/entry_record.hpp>
-#include <understudy/storage/little_endian.hpp>
-#include <understudy/storage/record.hpp>
-#include <understudy/storage/record_reader.hpp>
 
 #include <array>
 #include <cstddef>

@@ -3,7 +3,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
 
 #include <algorithm>
 #include <cstddef>

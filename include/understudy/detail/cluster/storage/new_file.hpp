@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
 
 #include <concepts>
 #include <memory>

@@ -10,10 +10,10 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/little_endian.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/service_mark.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/little_endian.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
+#include <understudy/detail/cluster/storage/service_mark.hpp>
 
 #include <array>
 #include <cstddef>

@@ -6,10 +6,10 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/record.hpp>
-#include <understudy/storage/record_reader.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
+#include <understudy/detail/cluster/storage/record_reader.hpp>
 
 #include <algorithm>
 #include <cstddef>

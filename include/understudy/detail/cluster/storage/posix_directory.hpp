@@ -4,10 +4,10 @@
 /// \file
 /// A directory of a real file system.
 
-#include <understudy/core/descriptor.hpp>
-#include <understudy/core/tools/system_calls.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_names.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -22,9 +22,9 @@
 /// synced, the data is damaged and not torn (D3). The check saves the search for such records from
 /// hashing a payload wherever data resembles a header, by chance or by design.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/little_endian.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/cluster/storage/little_endian.hpp>
 
 #include <algorithm>
 #include <array>

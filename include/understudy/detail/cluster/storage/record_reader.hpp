@@ -5,9 +5,9 @@
 /// Reads and verifies the records of a file.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/read_buffer.hpp>
-#include <understudy/storage/record.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/read_buffer.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
 
 #include <algorithm>
 #include <cstddef>

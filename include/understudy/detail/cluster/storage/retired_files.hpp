@@ -9,10 +9,10 @@
 /// crash during the move is harmless, because the file `retired` stays until all files are moved.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/retirement.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
+#include <understudy/detail/cluster/storage/retirement.hpp>
 
 #include <string>
 

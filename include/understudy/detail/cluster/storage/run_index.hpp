@@ -4,14 +4,14 @@
 /// \file
 /// Remembers where the entries are in the segments, so that a node need not keep them in memory.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/cluster/storage/little_endian.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
+#include <understudy/detail/cluster/storage/record_reader.hpp>
+#include <understudy/detail/cluster/storage/segment.hpp>
 #include <understudy/storage/entry_record.hpp>
-#include <understudy/storage/little_endian.hpp>
-#include <understudy/storage/record.hpp>
-#include <understudy/storage/record_reader.hpp>
-#include <understudy/storage/segment.hpp>
 
 #include <algorithm>
 #include <cstddef>

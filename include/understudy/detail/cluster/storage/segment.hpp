@@ -9,11 +9,11 @@
 /// log. In this way a new segment cuts off a torn write without overwriting it.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/core/entry.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/record.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
 
 #include <cstddef>
 #include <cstdint>

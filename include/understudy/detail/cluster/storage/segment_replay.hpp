@@ -9,13 +9,13 @@
 /// invalid record is damage if it had been synced. The synced mark can show this, and so can a
 /// valid record that was written after a later sync (D3).
 
-#include <understudy/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/log_replay.hpp>
+#include <understudy/detail/cluster/storage/record_reader.hpp>
+#include <understudy/detail/cluster/storage/run_index.hpp>
+#include <understudy/detail/cluster/storage/segment.hpp>
+#include <understudy/detail/cluster/storage/synced_mark.hpp>
 #include <understudy/storage/load_progress.hpp>
-#include <understudy/storage/log_replay.hpp>
-#include <understudy/storage/record_reader.hpp>
-#include <understudy/storage/run_index.hpp>
-#include <understudy/storage/segment.hpp>
-#include <understudy/storage/synced_mark.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -5,19 +5,19 @@
 /// Appends records to the last segment of the write-ahead log. Never overwrites a record.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/core/log/log_space.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/log/log_space.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/log_replay.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
+#include <understudy/detail/cluster/storage/run_index.hpp>
+#include <understudy/detail/cluster/storage/segment.hpp>
+#include <understudy/detail/cluster/storage/segment_replay.hpp>
+#include <understudy/detail/cluster/storage/snapshot_records.hpp>
+#include <understudy/detail/cluster/storage/snapshot_space.hpp>
+#include <understudy/detail/cluster/storage/synced_mark.hpp>
+#include <understudy/detail/cluster/storage/term_runs.hpp>
 #include <understudy/storage/entry_record.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/log_replay.hpp>
-#include <understudy/storage/record.hpp>
-#include <understudy/storage/run_index.hpp>
-#include <understudy/storage/segment.hpp>
-#include <understudy/storage/segment_replay.hpp>
-#include <understudy/storage/snapshot_records.hpp>
-#include <understudy/storage/snapshot_space.hpp>
-#include <understudy/storage/synced_mark.hpp>
-#include <understudy/storage/term_runs.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -8,9 +8,9 @@
 /// they do not know, but never look into `aside-N/`, so they still start in this directory.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/service_name.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/new_file.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
 
 #include <algorithm>
 #include <span>

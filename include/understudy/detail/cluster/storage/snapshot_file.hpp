@@ -10,17 +10,17 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/file_names.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/wire/containers.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
+#include <understudy/detail/cluster/storage/piece_file.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
+#include <understudy/detail/cluster/storage/record_reader.hpp>
+#include <understudy/detail/cluster/storage/snapshot_records.hpp>
 #include <understudy/storage/load_progress.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/piece_file.hpp>
-#include <understudy/storage/record.hpp>
-#include <understudy/storage/record_reader.hpp>
-#include <understudy/storage/snapshot_records.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/containers.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -9,15 +9,15 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/piece_file.hpp>
-#include <understudy/storage/record.hpp>
-#include <understudy/storage/record_reader.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/wire/containers.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/piece_file.hpp>
+#include <understudy/detail/cluster/storage/record.hpp>
+#include <understudy/detail/cluster/storage/record_reader.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/containers.hpp>
 
 #include <algorithm>
 #include <cstddef>

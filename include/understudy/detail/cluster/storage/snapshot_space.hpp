@@ -11,7 +11,7 @@
 /// The end of the newest segment is a reserve. Its space is allocated, so no other program can take
 /// it. The log uses it while it gets no further segment: see `log_space`.
 
-#include <understudy/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -5,13 +5,13 @@
 /// Lets other threads write snapshots to the disk while the log continues.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_draft.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/snapshot_space.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_draft.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/snapshot_space.hpp>
 
 #include <atomic>
 #include <cstddef>

@@ -7,10 +7,10 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/storage/chunk_receiver.hpp>
-#include <understudy/storage/image_stream.hpp>
+#include <understudy/detail/cluster/storage/chunk_receiver.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
+#include <understudy/detail/cluster/storage/state_digest.hpp>
 #include <understudy/storage/log_store.hpp>
-#include <understudy/storage/state_digest.hpp>
 
 #include <chrono>
 #include <cstdint>

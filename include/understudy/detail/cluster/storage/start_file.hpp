@@ -10,12 +10,12 @@
 /// number. The next three are the term, the vote and the last index of that term.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/service_mark.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
+#include <understudy/detail/cluster/storage/service_mark.hpp>
 
 #include <algorithm>
 #include <cstddef>

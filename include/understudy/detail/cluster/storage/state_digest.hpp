@@ -7,8 +7,8 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/storage/image_stream.hpp>
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
 
 #include <cstddef>
 #include <span>

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/retired_files.hpp>
+#include <understudy/detail/cluster/storage/service_mark.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/posix_directory.hpp>
-#include <understudy/storage/retired_files.hpp>
-#include <understudy/storage/service_mark.hpp>
 
 #include <sys/stat.h>
 

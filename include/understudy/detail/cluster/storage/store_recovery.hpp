@@ -7,16 +7,16 @@
 /// `recover_store` reads and verifies all files, and changes nothing. `restore_store` then repairs
 /// the directory and opens it for writing.
 
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/storage/ballot_pair.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/file_names.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/cluster/storage/ballot_pair.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/segment_replay.hpp>
+#include <understudy/detail/cluster/storage/segmented_log.hpp>
+#include <understudy/detail/cluster/storage/snapshot_file.hpp>
+#include <understudy/detail/cluster/storage/synced_mark.hpp>
 #include <understudy/storage/load_progress.hpp>
-#include <understudy/storage/segment_replay.hpp>
-#include <understudy/storage/segmented_log.hpp>
-#include <understudy/storage/snapshot_file.hpp>
-#include <understudy/storage/synced_mark.hpp>
 
 #include <algorithm>
 #include <memory>

@@ -10,7 +10,7 @@
 /// which counts from the previous reply.
 
 #include <understudy/core/time.hpp>
-#include <understudy/listener/options.hpp>
+#include <understudy/options/puller_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

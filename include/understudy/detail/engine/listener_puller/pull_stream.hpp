@@ -6,7 +6,7 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/listener/answer_size.hpp>
+#include <understudy/detail/engine/listener_puller/answer_size.hpp>
 
 #include <algorithm>
 #include <cstddef>

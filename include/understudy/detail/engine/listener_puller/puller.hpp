@@ -21,15 +21,15 @@
 /// stop sending to it when the change ends. After a pause of its process, a voter pulls until it
 /// knows the age of its data.
 
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/listener/answer_size.hpp>
-#include <understudy/listener/counters.hpp>
-#include <understudy/listener/pull_stream.hpp>
-#include <understudy/listener/source_choice.hpp>
-#include <understudy/roster/majority.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/majority.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/listener_puller/answer_size.hpp>
+#include <understudy/detail/engine/listener_puller/counters.hpp>
+#include <understudy/detail/engine/listener_puller/pull_stream.hpp>
+#include <understudy/detail/engine/listener_puller/source_choice.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -200,7 +200,7 @@ private:
   /// Number of source timeouts for which a node waits for the source of its snapshot.
   static constexpr int transfer_timeouts = 6;
 
-  /// Takes the reply to the core's own request for a snapshot (raft/snapshot_loan.hpp). At its
+  /// Takes the reply to the core's own request for a snapshot (raft_core/snapshot_loan.hpp). At its
   /// source, that request has replaced the open one.
   void pass_to_core(member_id from, pull_reply& m, outbox& out) {
     if (stream_ && stream_->source() == from)

@@ -16,8 +16,8 @@
 /// the end of the round, in which the node tries all other voters and one of the other members.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/listener/options.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/options/puller_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

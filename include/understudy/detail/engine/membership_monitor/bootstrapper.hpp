@@ -7,15 +7,15 @@
 /// The ways overlap, because a node that is about to bootstrap joins as soon as it finds a cluster.
 /// They share one list of seeds.
 
-#include <understudy/core/tools/enum_text.hpp>
-#include <understudy/membership/admission.hpp>
-#include <understudy/membership/alone.hpp>
-#include <understudy/membership/entering.hpp>
-#include <understudy/membership/founding.hpp>
-#include <understudy/membership/founding/founding_together.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/restoring_together.hpp>
-#include <understudy/roster/layout_votes.hpp>
+#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/admission.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/alone.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/founding.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/founding_together.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/restoring_together.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -5,7 +5,7 @@
 /// Records a node's decisions about seats, so that operators can see why the voters changed.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/journal_line.hpp>
+#include <understudy/status/journal_line.hpp>
 
 #include <cstddef>
 #include <deque>

@@ -7,10 +7,10 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/entering/relaying.hpp>
-#include <understudy/membership/entering/reminders.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/relaying.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/reminders.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -6,21 +6,21 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/sync_time.hpp>
-#include <understudy/membership/admission.hpp>
-#include <understudy/membership/dropping.hpp>
-#include <understudy/membership/entering/relocating.hpp>
-#include <understudy/membership/evicting.hpp>
-#include <understudy/membership/handing_over.hpp>
-#include <understudy/membership/leaving/reinstating.hpp>
-#include <understudy/membership/leaving/shutdowns.hpp>
-#include <understudy/membership/leaving/stop_handler.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seating.hpp>
-#include <understudy/membership/signs.hpp>
-#include <understudy/membership/whatif.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/admission.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/relocating.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/dropping.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/evicting.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/reinstating.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/shutdowns.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/stop_handler.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/handing_over.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/seating.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/whatif.hpp>
+#include <understudy/detail/engine/membership_monitor/signs.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <chrono>
 #include <map>

@@ -5,13 +5,13 @@
 /// The state and the helpers that all tasks of the membership monitor share.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/journal.hpp>
-#include <understudy/membership/signs.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/journal.hpp>
+#include <understudy/detail/engine/membership_monitor/signs.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -3,8 +3,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/options/monitor_options.hpp>
 #include <understudy/roster/settings.hpp>
 
 #include <chrono>

@@ -4,11 +4,11 @@
 /// \file
 /// Tracks which members are alive.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -6,7 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/raft/options.hpp>
+#include <understudy/options/core_options.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,11 +4,11 @@
 /// \file
 /// Publishes Raft core state changes to the node's other components and the application.
 
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/roster/role_of.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/role_of.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <cstdint>
 #include <string>

@@ -4,9 +4,9 @@
 /// \file
 /// Implements the candidate, in the pre-vote and in the vote (§5.2, §9.6 of the thesis).
 
-#include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/raft/core_state.hpp>
+#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <algorithm>
 #include <set>

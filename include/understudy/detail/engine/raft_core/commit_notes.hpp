@@ -8,11 +8,11 @@
 /// A note is never synced or confirmed. A node that loses it only applies less at its next start.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/log/store_write.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/raft/core_state.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/log/store_write.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -12,13 +12,13 @@
 /// On a small disk the snapshot comes early, because the log leaves the space for it, and then has
 /// only its reserve (storage/snapshot_space.hpp).
 
-#include <understudy/core/hot_path.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/purging.hpp>
-#include <understudy/raft/retention.hpp>
-#include <understudy/raft/snapshot_orders.hpp>
-#include <understudy/raft/snapshot_points.hpp>
+#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/purging.hpp>
+#include <understudy/detail/engine/raft_core/retention.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_orders.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_points.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -10,23 +10,23 @@
 ///
 /// Sections (§) are of the Raft paper (Ongaro and Ousterhout 2014) unless the thesis is named.
 
-#include <understudy/core/hot_path.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/raft/announcer.hpp>
-#include <understudy/raft/commit_notes.hpp>
-#include <understudy/raft/compaction.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/disk_watch.hpp>
-#include <understudy/raft/first_entries.hpp>
-#include <understudy/raft/leader_sight.hpp>
-#include <understudy/raft/pull_intake.hpp>
-#include <understudy/raft/pull_server.hpp>
-#include <understudy/raft/retention.hpp>
-#include <understudy/raft/roles.hpp>
-#include <understudy/raft/snapshot_loan.hpp>
-#include <understudy/raft/snapshot_turn.hpp>
-#include <understudy/raft/two_node_copy.hpp>
-#include <understudy/raft/voting.hpp>
+#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/engine/raft_core/announcer.hpp>
+#include <understudy/detail/engine/raft_core/commit_notes.hpp>
+#include <understudy/detail/engine/raft_core/compaction.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/disk_watch.hpp>
+#include <understudy/detail/engine/raft_core/first_entries.hpp>
+#include <understudy/detail/engine/raft_core/leader_sight.hpp>
+#include <understudy/detail/engine/raft_core/pull_intake.hpp>
+#include <understudy/detail/engine/raft_core/pull_server.hpp>
+#include <understudy/detail/engine/raft_core/retention.hpp>
+#include <understudy/detail/engine/raft_core/roles.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_loan.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_turn.hpp>
+#include <understudy/detail/engine/raft_core/two_node_copy.hpp>
+#include <understudy/detail/engine/raft_core/voting.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,22 +4,22 @@
 /// \file
 /// The state of a raft core in every role: ballot, log, commit index, and their durability.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/core/sync_time.hpp>
-#include <understudy/raft/abstention.hpp>
-#include <understudy/raft/counters.hpp>
-#include <understudy/raft/durability.hpp>
-#include <understudy/raft/log.hpp>
-#include <understudy/raft/options.hpp>
-#include <understudy/raft/quorum.hpp>
-#include <understudy/raft/read_cache.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/raft_core/abstention.hpp>
+#include <understudy/detail/engine/raft_core/counters.hpp>
+#include <understudy/detail/engine/raft_core/durability.hpp>
+#include <understudy/detail/engine/raft_core/log.hpp>
+#include <understudy/detail/engine/raft_core/quorum.hpp>
+#include <understudy/detail/engine/raft_core/read_cache.hpp>
+#include <understudy/options/core_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -8,8 +8,8 @@
 
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/sync_time.hpp>
-#include <understudy/raft/durability.hpp>
+#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/engine/raft_core/durability.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,8 +4,8 @@
 /// \file
 /// Keeps the entries of a log in memory.
 
-#include <understudy/core/entry.hpp>
-#include <understudy/core/log/entry_run.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry_run.hpp>
 
 #include <algorithm>
 #include <cstddef>

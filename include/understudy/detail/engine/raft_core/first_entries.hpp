@@ -12,14 +12,14 @@
 /// A member's `entered` names its session, so each founder needs an index of its own. The first
 /// entry is the configuration. Empty entries take the indexes of the other founders.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <memory>
 #include <utility>

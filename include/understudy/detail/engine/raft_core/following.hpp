@@ -5,9 +5,9 @@
 /// Implements the follower: a voter between elections, or a listener.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/core/sync_time.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/schedule.hpp>
+#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/schedule.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,13 +4,13 @@
 /// \file
 /// Tracks the leader, from direct contact and from second-hand reports.
 
-#include <understudy/core/freshness.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/pull_server.hpp>
-#include <understudy/raft/roles.hpp>
+#include <understudy/detail/base/core/freshness.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/pull_server.hpp>
+#include <understudy/detail/engine/raft_core/roles.hpp>
 
 namespace understudy {
 

@@ -4,22 +4,22 @@
 /// \file
 /// Takes proposals as the leader, replicates them and determines what is committed.
 
-#include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/core/sync_time.hpp>
-#include <understudy/raft/command_order.hpp>
-#include <understudy/raft/commit_timer.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/read_lease.hpp>
-#include <understudy/raft/reads.hpp>
-#include <understudy/raft/replacement.hpp>
-#include <understudy/raft/replication.hpp>
-#include <understudy/raft/transfer.hpp>
-#include <understudy/raft/turn_queue.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
-#include <understudy/roster/zone_failures.hpp>
+#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/zone_failures.hpp>
+#include <understudy/detail/engine/raft_core/command_order.hpp>
+#include <understudy/detail/engine/raft_core/commit_timer.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/read_lease.hpp>
+#include <understudy/detail/engine/raft_core/reads.hpp>
+#include <understudy/detail/engine/raft_core/replacement.hpp>
+#include <understudy/detail/engine/raft_core/replication.hpp>
+#include <understudy/detail/engine/raft_core/transfer.hpp>
+#include <understudy/detail/engine/raft_core/turn_queue.hpp>
 
 #include <algorithm>
 #include <memory>

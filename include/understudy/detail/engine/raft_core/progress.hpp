@@ -4,12 +4,12 @@
 /// \file
 /// Tracks one peer's log for the leader, and limits the data in flight to that peer.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/snapshot.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/flow_window.hpp>
-#include <understudy/raft/chunk_window.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/tools/flow_window.hpp>
+#include <understudy/detail/engine/raft_core/chunk_window.hpp>
 
 #include <algorithm>
 #include <cstddef>

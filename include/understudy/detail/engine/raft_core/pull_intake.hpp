@@ -7,8 +7,8 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/snapshot_intake.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/snapshot_intake.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -8,7 +8,7 @@
 /// begins a new file, and a snapshot then covers all earlier files. The node also stops keeping
 /// those entries for peers (retention.hpp), which would write them to their own disks.
 
-#include <understudy/raft/core_state.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <optional>
 

@@ -10,7 +10,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/roster/majority.hpp>
+#include <understudy/detail/cluster/roster/majority.hpp>
 
 #include <algorithm>
 #include <array>

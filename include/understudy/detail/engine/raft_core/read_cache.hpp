@@ -7,11 +7,11 @@
 /// The core never waits for the disk. A request for missing data returns nothing, and starts a read
 /// in the store reader. The core repeats the request each time it settles, until the data is here.
 
-#include <understudy/core/log/entry_run.hpp>
-#include <understudy/core/log/stored_run.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/entry_run.hpp>
+#include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
 
 #include <algorithm>
 #include <chrono>

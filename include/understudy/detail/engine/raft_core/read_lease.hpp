@@ -28,10 +28,10 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/raft/abstention.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/reads.hpp>
-#include <understudy/raft/replication.hpp>
+#include <understudy/detail/engine/raft_core/abstention.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/reads.hpp>
+#include <understudy/detail/engine/raft_core/replication.hpp>
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/raft/core_state.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -14,8 +14,8 @@
 /// second dead voter.
 
 #include <understudy/core/notices.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
 
 #include <algorithm>
 #include <optional>

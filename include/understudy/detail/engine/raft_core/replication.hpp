@@ -4,10 +4,10 @@
 /// \file
 /// Sends the leader's entries and snapshots to its peers (§5.3, §7).
 
-#include <understudy/core/hot_path.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/progress.hpp>
+#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/progress.hpp>
 
 #include <algorithm>
 #include <utility>

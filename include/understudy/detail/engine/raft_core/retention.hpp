@@ -10,7 +10,7 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/raft/core_state.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,12 +4,12 @@
 /// \file
 /// Holds a node's role and performs role changes (§5.1).
 
-#include <understudy/core/assert.hpp>
-#include <understudy/core/hot_path.hpp>
-#include <understudy/raft/campaigning.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/following.hpp>
-#include <understudy/raft/leading.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/engine/raft_core/campaigning.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/following.hpp>
+#include <understudy/detail/engine/raft_core/leading.hpp>
 
 #include <algorithm>
 #include <optional>

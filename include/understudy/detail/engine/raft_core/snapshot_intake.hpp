@@ -4,8 +4,8 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/snapshot.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -10,8 +10,8 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/pull_intake.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/pull_intake.hpp>
 
 #include <cstddef>
 #include <utility>

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/hot_path.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/raft/durability.hpp>
+#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/engine/raft_core/durability.hpp>
 
 #include <deque>
 #include <string>

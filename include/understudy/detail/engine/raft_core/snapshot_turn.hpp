@@ -13,8 +13,8 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/leading.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/leading.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/log/stored_run.hpp>
 
 #include <algorithm>
 #include <cstdint>

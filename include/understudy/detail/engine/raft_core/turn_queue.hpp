@@ -6,8 +6,8 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/progress.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/progress.hpp>
 
 #include <algorithm>
 #include <vector>

@@ -11,10 +11,10 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/raft/pull_server.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/pull_server.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -9,8 +9,8 @@
 /// counts.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/raft/core_state.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <optional>
 #include <utility>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/assert.hpp>
-#include <understudy/core/entry.hpp>
-#include <understudy/core/http_caller.hpp>
-#include <understudy/core/log/payload_pool.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/flow_window.hpp>
-#include <understudy/forwarding/call_origin.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/log/payload_pool.hpp>
+#include <understudy/detail/base/core/tools/flow_window.hpp>
+#include <understudy/detail/engine/request_forwarder/call_origin.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -6,10 +6,10 @@
 /// and its parts. See `call_options::waiting_max` and `async_calls::reserve`.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/http_caller.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/forwarding/options.hpp>
+#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/options/forwarder_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

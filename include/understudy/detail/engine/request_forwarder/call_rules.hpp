@@ -4,8 +4,8 @@
 /// \file
 /// States which phases and flags an open call may have. The simulator checks these rules.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/forwarding/call.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/engine/request_forwarder/call.hpp>
 
 #include <variant>
 

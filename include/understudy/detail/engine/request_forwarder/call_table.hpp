@@ -6,8 +6,8 @@
 ///
 /// The table checks deadlines only when the earliest is due, in one pass over all calls.
 
-#include <understudy/forwarding/call.hpp>
-#include <understudy/forwarding/ticket_table.hpp>
+#include <understudy/detail/engine/request_forwarder/call.hpp>
+#include <understudy/detail/engine/request_forwarder/ticket_table.hpp>
 
 #include <algorithm>
 #include <cstddef>

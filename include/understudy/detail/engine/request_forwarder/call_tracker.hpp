@@ -11,20 +11,20 @@
 /// A command first waits in a line, until `flow_control` has space for it. An own command gets its
 /// number only then, so a refusal in the line leaves no gap.
 ///
-/// The leader takes own commands only in their order (raft/command_order.hpp). So one failed
+/// The leader takes own commands only in their order (raft_core/command_order.hpp). So one failed
 /// attempt stops all of them. Once none is in flight, they start again with the oldest.
 ///
 /// A command that expires in doubt leaves a gap, which its successors cannot pass while an older
 /// command is open. So a retry also settles all gaps, and the next retry passes them together.
 
-#include <understudy/forwarding/call_rules.hpp>
-#include <understudy/forwarding/call_table.hpp>
-#include <understudy/forwarding/counters.hpp>
-#include <understudy/forwarding/flow_control.hpp>
-#include <understudy/forwarding/options.hpp>
-#include <understudy/forwarding/own_session.hpp>
-#include <understudy/forwarding/reply_progress.hpp>
-#include <understudy/forwarding/retry_rule.hpp>
+#include <understudy/detail/engine/request_forwarder/call_rules.hpp>
+#include <understudy/detail/engine/request_forwarder/call_table.hpp>
+#include <understudy/detail/engine/request_forwarder/counters.hpp>
+#include <understudy/detail/engine/request_forwarder/flow_control.hpp>
+#include <understudy/detail/engine/request_forwarder/own_session.hpp>
+#include <understudy/detail/engine/request_forwarder/reply_progress.hpp>
+#include <understudy/detail/engine/request_forwarder/retry_rule.hpp>
+#include <understudy/options/forwarder_options.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -12,9 +12,9 @@
 /// is never resent. A late copy is refused once a higher `answered_below` is applied. Until then
 /// the table still detects duplicates, so the command is never applied twice.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/entry.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -18,11 +18,11 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/forwarding/call_tracker.hpp>
-#include <understudy/forwarding/known_nodes.hpp>
-#include <understudy/forwarding/peer_batches.hpp>
-#include <understudy/forwarding/silence_watch.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
+#include <understudy/detail/engine/request_forwarder/known_nodes.hpp>
+#include <understudy/detail/engine/request_forwarder/peer_batches.hpp>
+#include <understudy/detail/engine/request_forwarder/silence_watch.hpp>
 
 #include <algorithm>
 #include <chrono>

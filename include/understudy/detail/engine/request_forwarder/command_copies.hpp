@@ -9,9 +9,9 @@
 /// attempts, its reply waits for the copy.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/request_body.hpp>
+#include <understudy/detail/base/core/entry.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,8 +7,8 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/roster/layout_votes.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <cstdint>
 #include <map>

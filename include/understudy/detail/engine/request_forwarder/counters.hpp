@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/error_counts.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/error_counts.hpp>
 
 #include <cstdint>
 

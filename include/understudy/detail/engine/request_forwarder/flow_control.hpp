@@ -7,13 +7,13 @@
 /// A command waits in a line until the window has space. It is in flight from then until it is
 /// closed, however many attempts it takes. At the leader, it stays in flight until it is applied.
 
-#include <understudy/core/tools/flow_window.hpp>
-#include <understudy/core/tools/line_forecast.hpp>
-#include <understudy/core/tools/turns.hpp>
-#include <understudy/forwarding/call_table.hpp>
-#include <understudy/forwarding/counters.hpp>
-#include <understudy/forwarding/options.hpp>
-#include <understudy/forwarding/retry_rule.hpp>
+#include <understudy/detail/base/core/tools/flow_window.hpp>
+#include <understudy/detail/base/core/tools/line_forecast.hpp>
+#include <understudy/detail/base/core/tools/turns.hpp>
+#include <understudy/detail/engine/request_forwarder/call_table.hpp>
+#include <understudy/detail/engine/request_forwarder/counters.hpp>
+#include <understudy/detail/engine/request_forwarder/retry_rule.hpp>
+#include <understudy/options/forwarder_options.hpp>
 
 #include <algorithm>
 #include <array>

@@ -19,28 +19,28 @@
 /// `open_session` has no number. If its reply is lost, the retry may open a second session. The
 /// unused session expires.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/core/data_age.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/refusal.hpp>
-#include <understudy/forwarding/call_tracker.hpp>
-#include <understudy/forwarding/command_copies.hpp>
-#include <understudy/forwarding/command_gate.hpp>
-#include <understudy/forwarding/draining.hpp>
-#include <understudy/forwarding/duplicate_filter.hpp>
-#include <understudy/forwarding/fresh_data.hpp>
-#include <understudy/forwarding/leader_finder.hpp>
-#include <understudy/forwarding/local_reads.hpp>
-#include <understudy/forwarding/members_server.hpp>
-#include <understudy/forwarding/own_membership.hpp>
-#include <understudy/forwarding/peer_batches.hpp>
-#include <understudy/forwarding/reconciling.hpp>
-#include <understudy/forwarding/serving.hpp>
-#include <understudy/forwarding/session_owner.hpp>
-#include <understudy/forwarding/successor_brake.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/data_age.hpp>
+#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
+#include <understudy/detail/engine/request_forwarder/command_copies.hpp>
+#include <understudy/detail/engine/request_forwarder/command_gate.hpp>
+#include <understudy/detail/engine/request_forwarder/draining.hpp>
+#include <understudy/detail/engine/request_forwarder/duplicate_filter.hpp>
+#include <understudy/detail/engine/request_forwarder/fresh_data.hpp>
+#include <understudy/detail/engine/request_forwarder/leader_finder.hpp>
+#include <understudy/detail/engine/request_forwarder/local_reads.hpp>
+#include <understudy/detail/engine/request_forwarder/members_server.hpp>
+#include <understudy/detail/engine/request_forwarder/own_membership.hpp>
+#include <understudy/detail/engine/request_forwarder/peer_batches.hpp>
+#include <understudy/detail/engine/request_forwarder/reconciling.hpp>
+#include <understudy/detail/engine/request_forwarder/serving.hpp>
+#include <understudy/detail/engine/request_forwarder/session_owner.hpp>
+#include <understudy/detail/engine/request_forwarder/successor_brake.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -13,9 +13,9 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/forwarding/call_tracker.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,8 +5,8 @@
 /// Decides which requests keep the session of a node or client usable: it opens the session,
 /// resumes a member's earlier one, and settles the gaps in its numbers.
 
-#include <understudy/forwarding/call_window.hpp>
-#include <understudy/forwarding/retry_rule.hpp>
+#include <understudy/detail/engine/request_forwarder/call_window.hpp>
+#include <understudy/detail/engine/request_forwarder/retry_rule.hpp>
 
 #include <chrono>
 #include <cstddef>

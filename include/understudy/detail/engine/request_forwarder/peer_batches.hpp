@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/forwarding/options.hpp>
+#include <understudy/options/forwarder_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -13,8 +13,8 @@
 /// - A write that was waiting for a leader is sent.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/forwarding/call_tracker.hpp>
-#include <understudy/forwarding/counters.hpp>
+#include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
+#include <understudy/detail/engine/request_forwarder/counters.hpp>
 
 #include <cstddef>
 #include <cstdint>

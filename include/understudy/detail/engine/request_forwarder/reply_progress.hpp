@@ -3,9 +3,9 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/flow_factors.hpp>
-#include <understudy/forwarding/call.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/core/tools/flow_factors.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/engine/request_forwarder/call.hpp>
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 /// attempt. An earlier attempt that ended without a reply may have applied the request.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/forwarding/call.hpp>
+#include <understudy/detail/engine/request_forwarder/call.hpp>
 
 #include <cstdint>
 #include <string>

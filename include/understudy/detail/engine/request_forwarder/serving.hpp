@@ -12,8 +12,8 @@
 /// All attempts are abandoned when the term ends, because another leader may put different entries
 /// at their indexes.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 
 #include <algorithm>
 #include <cstddef>

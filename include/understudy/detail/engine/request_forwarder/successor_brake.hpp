@@ -8,8 +8,8 @@
 /// up, and the stopping voters would take the majority with them.
 
 #include <understudy/core/notices.hpp>
-#include <understudy/core/tools/flow_factors.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/tools/flow_factors.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -8,8 +8,8 @@
 /// ticket contains the number of its slot. Tickets are unique and increasing. So a late reply finds
 /// no value, and a receiver can distinguish old messages from new messages.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 
 #include <algorithm>
 #include <cstddef>

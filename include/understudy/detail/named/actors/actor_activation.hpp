@@ -6,11 +6,11 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/named/blocking_pool.hpp>
-#include <understudy/named/host/host_driver.hpp>
+#include <understudy/detail/named/actors/blocking_pool.hpp>
+#include <understudy/detail/named/actors/open_calls.hpp>
+#include <understudy/detail/named/actors/serving_actor.hpp>
+#include <understudy/detail/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
-#include <understudy/named/open_calls.hpp>
-#include <understudy/named/serving_actor.hpp>
 
 #include <atomic>
 #include <cstddef>

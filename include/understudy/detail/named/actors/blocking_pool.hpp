@@ -5,9 +5,9 @@
 /// Provides the threads for the blocking handlers of one kind.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/own_threads.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/core/tools/thread_room.hpp>
+#include <understudy/detail/base/core/tools/thread_room.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
 
 #include <atomic>
 #include <chrono>

@@ -4,10 +4,10 @@
 /// \file
 /// Declares the calls behind `named::request` and `named::query`.
 
-#include <understudy/core/letter_port.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/named/actors/serving_actor.hpp>
 #include <understudy/named/named_client.hpp>
-#include <understudy/named/serving_actor.hpp>
 
 #include <cstddef>
 
@@ -30,5 +30,5 @@ request_in_handler(serving_state& by, expected<mail::letter> what,
 } // namespace understudy::structures::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/named/handler_calls_engine.hpp>
+#include <understudy/detail/named/actors/handler_calls.ipp>
 #endif

@@ -7,10 +7,10 @@
 /// An earlier attempt may have sent the same request, and only `mailboxes` knows that. So a handler
 /// can commit after an error only if `mailboxes` or the target has refused the request.
 
-#include <understudy/core/seam.hpp>
-#include <understudy/named/handler_calls.hpp>
-#include <understudy/named/named_client_engine.hpp>
-#include <understudy/named/open_calls.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/named/actors/handler_calls.hpp>
+#include <understudy/detail/named/actors/named_client.ipp>
+#include <understudy/detail/named/actors/open_calls.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,8 +5,8 @@
 /// Holds the data that a named actor shares with its host.
 
 #include <understudy/coordination/singleton_lease.hpp>
-#include <understudy/core/tools/handler_trace.hpp>
-#include <understudy/named/host/host_driver.hpp>
+#include <understudy/detail/base/core/tools/handler_trace.hpp>
+#include <understudy/detail/named/host/host_driver.hpp>
 
 #include <algorithm>
 #include <atomic>

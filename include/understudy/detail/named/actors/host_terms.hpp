@@ -4,8 +4,8 @@
 /// \file
 /// Checks the kinds and the options of a host, and derives its terms from them.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/named/host/host_driver.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/structures/checks.hpp>
 

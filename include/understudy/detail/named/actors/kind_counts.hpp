@@ -5,8 +5,8 @@
 /// Counts the actors and the attempts of each kind in one host, and reports them as metrics.
 
 #include <understudy/core/tools/latency_histogram.hpp>
-#include <understudy/named/host/failure_policy.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/detail/named/host/failure_policy.hpp>
+#include <understudy/status/metric.hpp>
 
 #include <array>
 #include <atomic>

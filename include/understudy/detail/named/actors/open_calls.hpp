@@ -4,12 +4,12 @@
 /// \file
 /// Tracks the calls for which the handlers of one named actor wait.
 
-#include <understudy/api/member_route.hpp>
-#include <understudy/core/letter_port.hpp>
 #include <understudy/core/request_body.hpp>
-#include <understudy/named/blocking_pool.hpp>
-#include <understudy/named/calls/attempt_journal.hpp>
-#include <understudy/named/host_link.hpp>
+#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/named/actors/blocking_pool.hpp>
+#include <understudy/detail/named/actors/host_link.hpp>
+#include <understudy/detail/named/sender/attempt_journal.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <cstdint>

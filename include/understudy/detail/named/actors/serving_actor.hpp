@@ -13,15 +13,15 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/core/coded_reason.hpp>
-#include <understudy/core/service_name.hpp>
-#include <understudy/named/calls/attempt_journal.hpp>
-#include <understudy/named/host_link.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/named/actors/host_link.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/submission.hpp>
+#include <understudy/detail/named/sender/attempt_journal.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/structures/mailboxes/submission.hpp>
 
 #include <algorithm>
 #include <concepts>

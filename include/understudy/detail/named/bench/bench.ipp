@@ -5,15 +5,15 @@
 /// Runs the log, the host, the sender and the actors of a test bench in turns, and moves their
 /// time.
 
-#include <understudy/core/caller_texts.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/caller_texts.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/named/bench.hpp>
-#include <understudy/named/bench/bench_front.hpp>
-#include <understudy/named/bench/bench_host.hpp>
-#include <understudy/named/bench/bench_system.hpp>
-#include <understudy/named/calls/name_reader.hpp>
-#include <understudy/named/calls/sender.hpp>
-#include <understudy/named/named_host_engine.hpp>
+#include <understudy/detail/named/bench/bench_front.hpp>
+#include <understudy/detail/named/bench/bench_host.hpp>
+#include <understudy/detail/named/bench/bench_system.hpp>
+#include <understudy/detail/named/sender/name_reader.hpp>
+#include <understudy/detail/named/sender/sender.hpp>
+#include <understudy/detail/named/actors/named_host.ipp>
 
 #include <algorithm>
 #include <cstdint>

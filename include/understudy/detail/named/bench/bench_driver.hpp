@@ -4,9 +4,9 @@
 /// \file
 /// Makes the calls of a `mail::host` or a `mail::sender` on a test bench.
 
-#include <understudy/api/member_route.hpp>
-#include <understudy/named/bench/bench_log.hpp>
-#include <understudy/named/calls/channel.hpp>
+#include <understudy/detail/named/bench/bench_log.hpp>
+#include <understudy/detail/named/sender/channel.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
 
 #include <algorithm>
 #include <deque>

@@ -6,12 +6,12 @@
 ///
 /// The host itself restarts them, as it does after any other end of an actor.
 
-#include <understudy/api/own_threads.hpp>
-#include <understudy/named/actor_activation.hpp>
-#include <understudy/named/bench/bench_driver.hpp>
+#include <understudy/detail/named/actors/actor_activation.hpp>
+#include <understudy/detail/named/bench/bench_driver.hpp>
+#include <understudy/detail/named/bench/bench_tasks.hpp>
+#include <understudy/detail/named/host/host.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
 #include <understudy/named/bench/bench_options.hpp>
-#include <understudy/named/bench/bench_tasks.hpp>
-#include <understudy/named/host/host.hpp>
 #include <understudy/named/named_host.hpp>
 
 #include <atomic>

@@ -6,11 +6,11 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/passing_refusal.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/settings.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/replica/unused_fields.hpp>
+#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/replica/unused_fields.hpp>
 
 #include <chrono>
 #include <cstdint>

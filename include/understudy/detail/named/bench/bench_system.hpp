@@ -6,7 +6,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/config.hpp>
-#include <understudy/named/bench/manual_scheduler.hpp>
+#include <understudy/detail/named/bench/manual_scheduler.hpp>
 
 #include <map>
 #include <utility>

@@ -7,7 +7,7 @@
 /// A handler that waits runs the bench's loop, and cannot continue before the handlers that begin
 /// in that loop return. Those could ask its name, so only the handlers of its target begin.
 
-#include <understudy/named/host_link.hpp>
+#include <understudy/detail/named/actors/host_link.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,8 +4,8 @@
 /// \file
 /// Defines what a host knows about a name, and the lanes in which its messages wait.
 
-#include <understudy/named/host/phases.hpp>
-#include <understudy/named/host/slots.hpp>
+#include <understudy/detail/named/host/phases.hpp>
+#include <understudy/detail/named/host/slots.hpp>
 
 #include <array>
 #include <cstddef>

@@ -4,7 +4,7 @@
 /// \file
 /// Logs the messages that are set aside, with the reasons that `mailboxes` has stored.
 
-#include <understudy/named/host/slots.hpp>
+#include <understudy/detail/named/host/slots.hpp>
 
 #include <cstddef>
 #include <map>

@@ -18,7 +18,7 @@
 ///   time, so its reply removes exactly the turns that it has listed.
 /// - `number_` rises with each claim, so the cluster ignores the terms of a late one.
 
-#include <understudy/named/host/lifecycle.hpp>
+#include <understudy/detail/named/host/lifecycle.hpp>
 
 #include <algorithm>
 #include <bit>

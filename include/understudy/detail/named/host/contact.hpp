@@ -9,7 +9,7 @@
 /// only for that time after the start of a call that has succeeded. After a gap, it first asks the
 /// leader whether its lease still exists. A busy host needs no such query.
 
-#include <understudy/named/host/host_calls.hpp>
+#include <understudy/detail/named/host/host_calls.hpp>
 
 #include <algorithm>
 #include <optional>

@@ -4,8 +4,8 @@
 /// \file
 /// Declares the layouts of a host's kinds, and proposes a record where they have grown.
 
-#include <understudy/named/host/host_calls.hpp>
-#include <understudy/structures/mailboxes/kind_types.hpp>
+#include <understudy/detail/named/host/host_calls.hpp>
+#include <understudy/detail/named/mailboxes/kind_types.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,8 +4,8 @@
 /// \file
 /// Decides for one kind which results are failed attempts, and when their messages run again.
 
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
 
 #include <algorithm>
 #include <array>

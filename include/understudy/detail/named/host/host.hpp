@@ -12,13 +12,13 @@
 /// A message passes the host's parts in this order: intake, trials or claims, scheduler, results.
 
 #include <understudy/core/node_event.hpp>
-#include <understudy/named/host/contact.hpp>
-#include <understudy/named/host/declaration.hpp>
-#include <understudy/named/host/intake.hpp>
-#include <understudy/named/host/results.hpp>
-#include <understudy/named/host/scheduler.hpp>
-#include <understudy/named/host/trials.hpp>
-#include <understudy/structures/pause_watch.hpp>
+#include <understudy/detail/named/host/contact.hpp>
+#include <understudy/detail/named/host/declaration.hpp>
+#include <understudy/detail/named/host/intake.hpp>
+#include <understudy/detail/named/host/results.hpp>
+#include <understudy/detail/named/host/scheduler.hpp>
+#include <understudy/detail/named/host/trials.hpp>
+#include <understudy/detail/structures/tables/pause_watch.hpp>
 
 #include <algorithm>
 #include <chrono>

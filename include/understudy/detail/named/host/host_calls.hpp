@@ -4,11 +4,11 @@
 /// \file
 /// Checks each reply to a host for a sign that the host cannot continue under its lease.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/named/host/host_driver.hpp>
-#include <understudy/named/host/remarks.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/named/host/host_driver.hpp>
+#include <understudy/detail/named/host/remarks.hpp>
+#include <understudy/detail/named/mailboxes/kind_census.hpp>
 #include <understudy/structures/contender.hpp>
-#include <understudy/structures/mailboxes/kind_census.hpp>
 
 #include <algorithm>
 #include <cstdint>

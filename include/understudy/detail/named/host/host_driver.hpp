@@ -4,11 +4,11 @@
 /// \file
 /// Defines the surroundings of a `host`: its actors, its driver and its terms.
 
-#include <understudy/named/calls/channel.hpp>
-#include <understudy/named/host/failure_policy.hpp>
-#include <understudy/named/host/fitness.hpp>
-#include <understudy/named/host/protocol.hpp>
-#include <understudy/structures/mailboxes/kind_types.hpp>
+#include <understudy/detail/named/host/failure_policy.hpp>
+#include <understudy/detail/named/host/fitness.hpp>
+#include <understudy/detail/named/host/protocol.hpp>
+#include <understudy/detail/named/mailboxes/kind_types.hpp>
+#include <understudy/detail/named/sender/channel.hpp>
 
 #include <bitset>
 #include <chrono>

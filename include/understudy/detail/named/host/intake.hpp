@@ -13,10 +13,10 @@
 /// Invariant: a lane is in `gaps_` exactly while it has skipped messages. The host has each
 /// message of its slots up to `seen_`, unless that is in such a gap or counts in `ignored_`.
 
-#include <understudy/following/log_follower.hpp>
-#include <understudy/named/host/aside_log.hpp>
-#include <understudy/named/host/claims.hpp>
-#include <understudy/named/host/lag.hpp>
+#include <understudy/detail/named/host/aside_log.hpp>
+#include <understudy/detail/named/host/claims.hpp>
+#include <understudy/detail/named/host/lag.hpp>
+#include <understudy/detail/structures/polling/log_follower.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 /// time until a poll reaches that index, less the time that the leader took for the command. So
 /// nodes that are as slow as their leader keep their hosts.
 
-#include <understudy/named/host/host_calls.hpp>
+#include <understudy/detail/named/host/host_calls.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,10 +7,10 @@
 /// Invariants: a name has at most one actor, and that actor has at most one open message. An
 /// attempt concludes once. `trials_.all` has the names whose attempt `is_on_trial`.
 
-#include <understudy/named/host/name_table.hpp>
-#include <understudy/named/host/update.hpp>
+#include <understudy/detail/named/host/name_table.hpp>
+#include <understudy/detail/named/host/update.hpp>
+#include <understudy/detail/named/mailboxes/pause_table.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/structures/mailboxes/pause_table.hpp>
 
 #include <algorithm>
 #include <chrono>

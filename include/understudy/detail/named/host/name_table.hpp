@@ -7,7 +7,7 @@
 /// Invariant: each name is in the list of its phase, and all counts of phases, lanes and slots
 /// equal the numbers of such names. Only `tally` changes the counts of a name that is not idle.
 
-#include <understudy/named/host/active_name.hpp>
+#include <understudy/detail/named/host/active_name.hpp>
 
 #include <algorithm>
 #include <array>

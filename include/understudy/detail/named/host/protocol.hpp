@@ -7,7 +7,7 @@
 /// `mailboxes` still answers the older requests of each family. Recorded layouts contain the names
 /// of all those types, so the newest ones get their plain names only here.
 
-#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
 
 #include <cstdint>
 

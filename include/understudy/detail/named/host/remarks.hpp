@@ -4,7 +4,7 @@
 /// \file
 /// Logs each remark of a host once, and shows it in the status while it holds.
 
-#include <understudy/named/host/host_driver.hpp>
+#include <understudy/detail/named/host/host_driver.hpp>
 
 #include <algorithm>
 #include <cstddef>

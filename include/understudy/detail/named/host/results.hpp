@@ -4,9 +4,9 @@
 /// \file
 /// Commits the results of a host in batches, and acts on their verdicts.
 
-#include <understudy/core/caller_texts.hpp>
-#include <understudy/named/host/aside_log.hpp>
-#include <understudy/named/host/lifecycle.hpp>
+#include <understudy/detail/base/core/caller_texts.hpp>
+#include <understudy/detail/named/host/aside_log.hpp>
+#include <understudy/detail/named/host/lifecycle.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -11,7 +11,7 @@
 ///
 /// Invariant: a handler begins only under a held lease, in an open slot and without a pause.
 
-#include <understudy/named/host/claims.hpp>
+#include <understudy/detail/named/host/claims.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <algorithm>

@@ -10,7 +10,7 @@
 /// A surplus slot closes once none of its handlers runs, so that no handler runs twice. If that
 /// moment does not come by itself, the slot drains: it stays open, but begins no handler.
 
-#include <understudy/named/host/host_calls.hpp>
+#include <understudy/detail/named/host/host_calls.hpp>
 
 #include <algorithm>
 #include <array>

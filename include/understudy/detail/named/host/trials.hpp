@@ -4,7 +4,7 @@
 /// \file
 /// Runs the suspect messages of a host as trials.
 
-#include <understudy/named/host/lifecycle.hpp>
+#include <understudy/detail/named/host/lifecycle.hpp>
 
 #include <algorithm>
 #include <cstddef>

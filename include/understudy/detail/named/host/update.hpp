@@ -4,11 +4,11 @@
 /// \file
 /// Takes a host through an update: the messages that wait for it, the reset fields, and the switch.
 
-#include <understudy/following/call_driver.hpp>
-#include <understudy/named/host/host_calls.hpp>
-#include <understudy/structures/before_switch.hpp>
+#include <understudy/detail/base/wire/request.hpp>
+#include <understudy/detail/named/host/host_calls.hpp>
+#include <understudy/detail/structures/polling/call_driver.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/wire/request.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,7 +4,7 @@
 /// \file
 /// Stores the answers of named actors until their caller has read them, or its deadline passes.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>

@@ -4,8 +4,8 @@
 /// \file
 /// Records which names have changed their states lately, for callers that wait for a change.
 
-#include <understudy/containers/cow_set.hpp>
-#include <understudy/structures/mailboxes/caller_requests.hpp>
+#include <understudy/core/cow_set.hpp>
+#include <understudy/detail/named/mailboxes/caller_requests.hpp>
 
 #include <cstddef>
 #include <optional>

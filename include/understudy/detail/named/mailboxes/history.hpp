@@ -4,11 +4,11 @@
 /// \file
 /// Lists the messages, results and carried commands in the commands of `mailboxes`.
 
-#include <understudy/core/command_part.hpp>
-#include <understudy/structures/combined/command_group.hpp>
-#include <understudy/structures/mailboxes/caller_requests.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/journal_requests.hpp>
+#include <understudy/detail/base/core/command_part.hpp>
+#include <understudy/detail/named/mailboxes/caller_requests.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/journal_requests.hpp>
+#include <understudy/detail/structures/combined/command_group.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 

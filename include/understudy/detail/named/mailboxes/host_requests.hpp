@@ -4,10 +4,10 @@
 /// \file
 /// Defines the requests of hosts that later versions of `mailboxes` have added.
 
-#include <understudy/core/hex.hpp>
 #include <understudy/core/machine_version.hpp>
-#include <understudy/core/member_silent.hpp>
-#include <understudy/structures/combined/command_group.hpp>
+#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/member_silent.hpp>
+#include <understudy/detail/structures/combined/command_group.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 

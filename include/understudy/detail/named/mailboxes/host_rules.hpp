@@ -10,8 +10,8 @@
 /// and a death during that trial pauses the name.
 
 #include <understudy/core/refusal.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
 
 #include <algorithm>
 #include <cstdint>

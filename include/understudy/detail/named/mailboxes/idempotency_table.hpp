@@ -4,9 +4,9 @@
 /// \file
 /// Stores the idempotency keys of messages, with their waiting repetitions and their outcomes.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/detail/named/mailboxes/caller_requests.hpp>
 #include <understudy/structures/deadline_index.hpp>
-#include <understudy/structures/mailboxes/caller_requests.hpp>
 
 #include <chrono>
 #include <cstdint>

@@ -8,8 +8,8 @@
 /// precede them. A request *counts* if it has had an effect, or still can.
 
 #include <understudy/core/machine_version.hpp>
+#include <understudy/detail/named/mailboxes/caller_requests.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/mailboxes/caller_requests.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
 
 #include <cereal/cereal.hpp>

@@ -4,8 +4,8 @@
 /// \file
 /// Judges the end of an attempt by the journal of its message, and lists journals for an operator.
 
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
 
 #include <cstddef>
 #include <optional>

@@ -5,10 +5,10 @@
 /// Stores the order and the effects of the steps in all journals. `mail_store::inner_keys` has
 /// their results, under the same keys.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/detail/named/mailboxes/idempotency_table.hpp>
+#include <understudy/detail/named/mailboxes/journal_requests.hpp>
 #include <understudy/structures/deadline_index.hpp>
-#include <understudy/structures/mailboxes/idempotency_table.hpp>
-#include <understudy/structures/mailboxes/journal_requests.hpp>
 
 #include <algorithm>
 #include <compare>

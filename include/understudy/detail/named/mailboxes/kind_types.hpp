@@ -7,9 +7,9 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/structures/mailboxes/kind_census.hpp>
-#include <understudy/structures/mailboxes/layout_table.hpp>
-#include <understudy/wire/layout.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
+#include <understudy/detail/named/mailboxes/kind_census.hpp>
+#include <understudy/detail/named/mailboxes/layout_table.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <algorithm>

@@ -7,17 +7,17 @@
 /// The store and its tables are templates only so that the compiler instantiates their functions on
 /// use. Otherwise each file with named actors would take twice as long to read its headers.
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/structures/mailboxes/answer_table.hpp>
-#include <understudy/structures/mailboxes/change_table.hpp>
-#include <understudy/structures/mailboxes/idempotency_table.hpp>
-#include <understudy/structures/mailboxes/journal_table.hpp>
-#include <understudy/structures/mailboxes/layout_table.hpp>
-#include <understudy/structures/mailboxes/message_table.hpp>
-#include <understudy/structures/mailboxes/replacement_table.hpp>
-#include <understudy/structures/mailboxes/slot_table.hpp>
-#include <understudy/structures/mailboxes/takeover_table.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/named/mailboxes/answer_table.hpp>
+#include <understudy/detail/named/mailboxes/change_table.hpp>
+#include <understudy/detail/named/mailboxes/idempotency_table.hpp>
+#include <understudy/detail/named/mailboxes/journal_table.hpp>
+#include <understudy/detail/named/mailboxes/layout_table.hpp>
+#include <understudy/detail/named/mailboxes/message_table.hpp>
+#include <understudy/detail/named/mailboxes/replacement_table.hpp>
+#include <understudy/detail/named/mailboxes/slot_table.hpp>
+#include <understudy/detail/named/mailboxes/takeover_table.hpp>
 
 #include <algorithm>
 #include <cstddef>

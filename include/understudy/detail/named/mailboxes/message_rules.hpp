@@ -4,12 +4,12 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/structures/before_switch.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/journal_rules.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/journal_rules.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,15 +4,15 @@
 /// \file
 /// Stores each accepted message until it is finished: delayed, in its mailbox, or set aside.
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
-#include <understudy/core/causes.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/named/mailboxes/pause_table.hpp>
+#include <understudy/detail/named/mailboxes/salt_table.hpp>
+#include <understudy/detail/named/mailboxes/stored_message.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>
-#include <understudy/structures/mailboxes/pause_table.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
-#include <understudy/structures/mailboxes/salt_table.hpp>
-#include <understudy/structures/mailboxes/stored_message.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -5,8 +5,8 @@
 /// Lists, describes and erases the names of `mailboxes`.
 
 #include <understudy/core/refusal.hpp>
-#include <understudy/structures/mailboxes/journal_rules.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
+#include <understudy/detail/named/mailboxes/journal_rules.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
 #include <understudy/structures/mailboxes/name_requests.hpp>
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 /// \file
 /// Stores the pauses of named actors, and finds the pause that covers a name.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 
 #include <algorithm>

@@ -5,9 +5,9 @@
 /// Pauses, repairs and searches the names of `mailboxes` for an operator.
 
 #include <understudy/core/refusal.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
-#include <understudy/structures/mailboxes/message_rules.hpp>
-#include <understudy/structures/mailboxes/name_rules.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
+#include <understudy/detail/named/mailboxes/message_rules.hpp>
+#include <understudy/detail/named/mailboxes/name_rules.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 /// Records the names whose states an operator has set, until an actor with the new state has ended
 /// a message. An older actor can still have the old state in its memory.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/structures/lease_table.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 

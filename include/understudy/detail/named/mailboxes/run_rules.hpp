@@ -8,7 +8,7 @@
 /// command, so each result derives from the state of the one before it. A follower has no turn
 /// while it runs, so its attempt has its id in that place. No id equals a turn.
 
-#include <understudy/structures/mailboxes/message_rules.hpp>
+#include <understudy/detail/named/mailboxes/message_rules.hpp>
 
 #include <string>
 #include <utility>

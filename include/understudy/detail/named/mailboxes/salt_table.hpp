@@ -9,7 +9,7 @@
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
 
 #include <algorithm>
 #include <cstdint>

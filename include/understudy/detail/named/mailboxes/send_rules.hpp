@@ -4,11 +4,11 @@
 /// \file
 /// Takes the batches of callers, and detects a repeated message by its idempotency key.
 
-#include <understudy/core/causes.hpp>
 #include <understudy/core/digest.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
+#include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
-#include <understudy/structures/mailboxes/message_rules.hpp>
 
 #include <algorithm>
 #include <cstddef>

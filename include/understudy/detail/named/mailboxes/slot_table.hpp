@@ -4,7 +4,7 @@
 /// \file
 /// Stores the hosts with their leases, and gives each slot of names to one host.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>

@@ -4,10 +4,10 @@
 /// \file
 /// Lets a node check its kinds against its own copy of `mailboxes`.
 
-#include <understudy/core/state_check.hpp>
+#include <understudy/detail/base/core/state_check.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/named/mailboxes/kind_types.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/structures/mailboxes/kind_types.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -5,11 +5,11 @@
 /// Encodes the commands that a handler submits with its result.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/structures/combined/carrier.hpp>
+#include <understudy/detail/structures/combined/command_group.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_check.hpp>
-#include <understudy/structures/combined/carrier.hpp>
-#include <understudy/structures/combined/command_group.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <string>
 #include <type_traits>

@@ -8,11 +8,11 @@
 /// ended, or until it leaves. After a silence or a refusal, which prove nothing, they are also
 /// doubted: `is_held` is false there. The table is empty in version 1 of `mailboxes`.
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/slot_table.hpp>
 #include <understudy/structures/deadline_index.hpp>
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/slot_table.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,8 +4,8 @@
 /// \file
 /// Gives a host of `mailboxes` its slots and its new work, for each version of the query `take`.
 
-#include <understudy/structures/mailboxes/host_requests.hpp>
-#include <understudy/structures/mailboxes/mail_store.hpp>
+#include <understudy/detail/named/mailboxes/host_requests.hpp>
+#include <understudy/detail/named/mailboxes/mail_store.hpp>
 
 #include <cstddef>
 #include <cstdint>

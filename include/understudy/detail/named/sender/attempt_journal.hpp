@@ -4,9 +4,9 @@
 /// \file
 /// Keeps the results of an attempt's queries until its next request takes them to `mailboxes`.
 
-#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/structures/mailboxes/journal_requests.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/named/mailboxes/journal_requests.hpp>
 
 #include <cstdint>
 #include <map>

@@ -7,7 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/following/call_driver.hpp>
+#include <understudy/detail/structures/polling/call_driver.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/mailboxes.hpp>

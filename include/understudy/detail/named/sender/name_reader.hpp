@@ -9,10 +9,10 @@
 /// names whose parked callers need a new read.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/letter_port.hpp>
-#include <understudy/following/log_follower.hpp>
-#include <understudy/named/calls/channel.hpp>
-#include <understudy/named/calls/state_queries.hpp>
+#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/named/sender/channel.hpp>
+#include <understudy/detail/named/sender/state_queries.hpp>
+#include <understudy/detail/structures/polling/log_follower.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -8,8 +8,8 @@
 /// where a refusal is certain.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/tools/flow_window.hpp>
-#include <understudy/core/tools/line_forecast.hpp>
+#include <understudy/detail/base/core/tools/flow_window.hpp>
+#include <understudy/detail/base/core/tools/line_forecast.hpp>
 
 #include <algorithm>
 #include <cstddef>

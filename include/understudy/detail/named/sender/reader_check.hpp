@@ -4,9 +4,9 @@
 /// \file
 /// Withholds the replies of a kind whose stored states this build would misread.
 
-#include <understudy/named/calls/channel.hpp>
+#include <understudy/detail/named/mailboxes/kind_types.hpp>
+#include <understudy/detail/named/sender/channel.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/structures/mailboxes/kind_types.hpp>
 
 #include <chrono>
 #include <functional>

@@ -10,16 +10,16 @@
 /// The number of the last answer that was read would hide and drop the answers of a new cluster. So
 /// only one `send` carries that number, and the sender then forgets it. A poll without it is safe.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/following/log_follower.hpp>
-#include <understudy/named/calls/attempt_journal.hpp>
-#include <understudy/named/calls/channel.hpp>
-#include <understudy/named/calls/name_windows.hpp>
-#include <understudy/named/calls/sender_check.hpp>
-#include <understudy/named/calls/sender_lookups.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/named/sender/attempt_journal.hpp>
+#include <understudy/detail/named/sender/channel.hpp>
+#include <understudy/detail/named/sender/name_windows.hpp>
+#include <understudy/detail/named/sender/sender_check.hpp>
+#include <understudy/detail/named/sender/sender_lookups.hpp>
+#include <understudy/detail/structures/polling/log_follower.hpp>
 #include <understudy/structures/contender.hpp>
 
 #include <algorithm>

@@ -4,12 +4,12 @@
 /// \file
 /// Decides whether a sender may use its types of a kind.
 
-#include <understudy/following/error_table.hpp>
-#include <understudy/named/calls/channel.hpp>
+#include <understudy/detail/base/wire/request.hpp>
+#include <understudy/detail/named/mailboxes/kind_census.hpp>
+#include <understudy/detail/named/mailboxes/kind_types.hpp>
+#include <understudy/detail/named/sender/channel.hpp>
+#include <understudy/detail/structures/polling/error_table.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/structures/mailboxes/kind_census.hpp>
-#include <understudy/structures/mailboxes/kind_types.hpp>
-#include <understudy/wire/request.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,10 +4,10 @@
 /// \file
 /// Asks `mailboxes` for the facts with which a sender refuses a message clearly.
 
-#include <understudy/core/causes.hpp>
 #include <understudy/core/refusal.hpp>
-#include <understudy/named/calls/channel.hpp>
-#include <understudy/structures/mailboxes/pause_table.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/named/mailboxes/pause_table.hpp>
+#include <understudy/detail/named/sender/channel.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,10 +5,10 @@
 /// Runs the queries of all callers on one stored state. It decodes the state once, and runs equal
 /// queries once.
 
-#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/letter_port.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/letter_port.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
 #include <cstdint>

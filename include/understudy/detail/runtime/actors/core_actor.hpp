@@ -4,10 +4,10 @@
 /// \file
 /// Provides the raft core's actor, which keeps the log, votes and replicates.
 
-#include <understudy/actors/member_handles.hpp>
-#include <understudy/actors/shell/shell.hpp>
-#include <understudy/api/result_slot.hpp>
-#include <understudy/raft/core.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
+#include <understudy/detail/runtime/actors/shell/shell.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 
 #include <cstdint>
 #include <map>

@@ -9,22 +9,22 @@
 /// decoded it and called the state machine's `check`. An undecodable entry would stop every state
 /// machine.
 
-#include <understudy/actors/member_handles.hpp>
-#include <understudy/actors/shell/answer_async.hpp>
-#include <understudy/actors/shell/incarnations.hpp>
-#include <understudy/actors/shell/on_loop.hpp>
-#include <understudy/actors/shell/shell.hpp>
 #include <understudy/api/caf_errors.hpp>
-#include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_messages.hpp>
-#include <understudy/core/coded_reason.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/passing_refusal.hpp>
-#include <understudy/forwarding/call_lobby.hpp>
-#include <understudy/forwarding/forwarder.hpp>
-#include <understudy/forwarding/ticket_table.hpp>
-#include <understudy/parts/part_ticket.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/engine/request_forwarder/call_lobby.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
+#include <understudy/detail/engine/request_forwarder/ticket_table.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
+#include <understudy/detail/runtime/actors/shell/answer_async.hpp>
+#include <understudy/detail/runtime/actors/shell/incarnations.hpp>
+#include <understudy/detail/runtime/actors/shell/on_loop.hpp>
+#include <understudy/detail/runtime/actors/shell/shell.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
+#include <understudy/detail/runtime/parts/part_ticket.hpp>
 
 #include <algorithm>
 #include <chrono>

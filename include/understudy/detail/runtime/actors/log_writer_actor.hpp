@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/shell/shell.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/cluster/storage/log_writer.hpp>
+#include <understudy/detail/runtime/actors/shell/shell.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/log_writer.hpp>
 
 namespace understudy {
 

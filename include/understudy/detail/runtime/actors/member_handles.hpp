@@ -5,11 +5,11 @@
 /// Declares the typed handles of a node's four actors, and their own messages. A sender includes
 /// only this header, and so compiles none of the components.
 
-#include <understudy/actors/shell/links.hpp>
-#include <understudy/actors/shell/shell_handle.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/api/leave_result.hpp>
-#include <understudy/api/result_slot.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
+#include <understudy/detail/runtime/actors/shell/shell_handle.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/status/status.hpp>
 
 #include <cstddef>

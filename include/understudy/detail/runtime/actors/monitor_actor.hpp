@@ -4,14 +4,14 @@
 /// \file
 /// Provides the membership monitor's actor, which also takes admin requests, surveys and leaves.
 
-#include <understudy/actors/member_handles.hpp>
-#include <understudy/actors/shell/shell.hpp>
 #include <understudy/api/leave_result.hpp>
-#include <understudy/api/result_slot.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/observe/surveyor.hpp>
-#include <understudy/parts/part_ticket.hpp>
-#include <understudy/status/own_report.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
+#include <understudy/detail/runtime/actors/shell/shell.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
+#include <understudy/detail/runtime/observe/surveyor.hpp>
+#include <understudy/detail/runtime/parts/part_ticket.hpp>
+#include <understudy/detail/runtime/status/own_report.hpp>
 
 #include <concepts>
 #include <cstdint>

@@ -4,17 +4,17 @@
 /// \file
 /// Lists the actors of one node, connects them with each other and starts them.
 
-#include <understudy/actors/member_handles.hpp>
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/links.hpp>
-#include <understudy/actors/shell/message_types.hpp>
-#include <understudy/actors/shell/node_context.hpp>
-#include <understudy/actors/shell/workplace.hpp>
-#include <understudy/actors/supervisor.hpp>
 #include <understudy/api/contact.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/core/routing.hpp>
-#include <understudy/core/tools/fresh_seed.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/base/core/tools/fresh_seed.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
+#include <understudy/detail/runtime/actors/shell/workplace.hpp>
+#include <understudy/detail/runtime/actors/supervisor.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -4,9 +4,9 @@
 /// \file
 /// Provides the puller's actor, which fetches committed entries from other nodes.
 
-#include <understudy/actors/member_handles.hpp>
-#include <understudy/actors/shell/shell.hpp>
-#include <understudy/listener/puller.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
+#include <understudy/detail/runtime/actors/member_handles.hpp>
+#include <understudy/detail/runtime/actors/shell/shell.hpp>
 
 #include <concepts>
 

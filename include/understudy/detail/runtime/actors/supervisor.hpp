@@ -8,17 +8,17 @@
 /// reply, and subscribers receive the reason. When CAF reports that a peer's actors have ended, the
 /// supervisor notifies the components. Within one process that happens immediately.
 
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/incarnations.hpp>
-#include <understudy/actors/shell/links.hpp>
-#include <understudy/actors/shell/message_types.hpp>
-#include <understudy/actors/shell/node_context.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/routing.hpp>
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/observe/event_context.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/wire/polymorphic.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/wire/polymorphic.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/incarnations.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
+#include <understudy/detail/runtime/observe/event_context.hpp>
+#include <understudy/status/events.hpp>
 
 #include <algorithm>
 #include <bit>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/api/caf_errors.hpp>
-#include <understudy/core/coded_reason.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
 #include <understudy/core/errors.hpp>
 
 #include <cstdint>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/http_caller.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/http_caller.hpp>
 
 #include <array>
 #include <concepts>

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/own_threads.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
 
 #include <memory>
 #include <utility>
@@ -63,5 +63,5 @@ UNDERSTUDY_SEAM any_actor spawn_keeper<plain_keeper>(caf::actor_system& system,
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/actors/replica_actor_engine.hpp>
+#include <understudy/detail/runtime/actors/replica_actor.ipp>
 #endif

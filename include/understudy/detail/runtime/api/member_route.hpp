@@ -10,7 +10,7 @@
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/machine.hpp>
 
 #include <cstdint>
@@ -78,5 +78,5 @@ template <class M> bool read_request(caf::mailbox_element& message, member_reque
 } // namespace understudy::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/api/member_route_engine.hpp>
+#include <understudy/detail/runtime/api/member_route.ipp>
 #endif

@@ -5,7 +5,7 @@
 /// Defines `message_code`, for the parts of the engine that instantiate it.
 
 #include <understudy/api/machine_messages.hpp>
-#include <understudy/api/member_route.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
 
 namespace understudy::detail {
 

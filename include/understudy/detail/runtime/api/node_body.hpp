@@ -5,22 +5,22 @@
 /// Connects the handles of a node or client with its actors.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
 #include <understudy/api/contact.hpp>
 #include <understudy/api/leave_result.hpp>
-#include <understudy/api/mistakes.hpp>
-#include <understudy/api/result_slot.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/forecast.hpp>
-#include <understudy/membership/journal_line.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
+#include <understudy/status/forecast.hpp>
+#include <understudy/status/journal_line.hpp>
 #include <understudy/status/status.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -158,6 +158,6 @@ struct node_body : std::enable_shared_from_this<node_body> {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/start/node_body_engine.hpp>
-#include <understudy/start/node_remains_engine.hpp>
+#include <understudy/detail/runtime/start/node_body.ipp>
+#include <understudy/detail/runtime/start/node_remains.ipp>
 #endif

@@ -5,7 +5,7 @@
 /// Connects a service with the helpers that run beside its node, such as hosts of named actors.
 
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/fresh_seed.hpp>
+#include <understudy/detail/base/core/tools/fresh_seed.hpp>
 
 #include <condition_variable>
 #include <cstddef>

@@ -7,7 +7,7 @@
 /// The process may have reached its limit of threads. The work then shares the threads of CAF.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/core/tools/thread_room.hpp>
+#include <understudy/detail/base/core/tools/thread_room.hpp>
 
 #include <concepts>
 #include <functional>

@@ -4,11 +4,11 @@
 /// \file
 /// Makes the slots that decode the replies to calls.
 
-#include <understudy/api/call_slot.hpp>
 #include <understudy/api/calls.hpp>
-#include <understudy/api/node_body.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/machine.hpp>
 
 #include <atomic>

@@ -5,8 +5,8 @@
 /// Runs functions of the application for a component that must never wait for them.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/own_threads.hpp>
-#include <understudy/observe/events.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
+#include <understudy/status/events.hpp>
 
 #include <chrono>
 #include <condition_variable>

@@ -8,12 +8,12 @@
 #include <understudy/api/contact.hpp>
 #include <understudy/api/machine_messages.hpp>
 #include <understudy/api/network_opener.hpp>
-#include <understudy/api/node_body.hpp>
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/forwarding/options.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/options/forwarder_options.hpp>
 
 #include <cstdint>
 #include <memory>
@@ -44,5 +44,5 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/start/start_engine.hpp>
+#include <understudy/detail/runtime/start/start.ipp>
 #endif

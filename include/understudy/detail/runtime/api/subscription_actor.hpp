@@ -7,10 +7,10 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/api/result_slot.hpp>
-#include <understudy/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 
 #include <chrono>
 #include <functional>

@@ -5,10 +5,10 @@
 /// The options of a node and its network: their rows, their checks and their effects.
 
 #include <understudy/api/node_options.hpp>
-#include <understudy/membership/option_checks.hpp>
-#include <understudy/transport/option_reader.hpp>
-#include <understudy/transport/tcp_network.hpp>
-#include <understudy/transport/tcp_setup.hpp>
+#include <understudy/detail/engine/membership_monitor/option_checks.hpp>
+#include <understudy/detail/runtime/command_line/option_reader.hpp>
+#include <understudy/detail/runtime/transport/tcp_setup.hpp>
+#include <understudy/options/tcp_network.hpp>
 
 namespace understudy::detail {
 

@@ -5,8 +5,8 @@
 /// Connects a table of options with CAF's configuration, on either version of CAF.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/options/config_parser.hpp>
-#include <understudy/options/option_table.hpp>
+#include <understudy/detail/runtime/options/config_parser.hpp>
+#include <understudy/detail/runtime/options/option_table.hpp>
 
 #include <array>
 #include <cstdlib>

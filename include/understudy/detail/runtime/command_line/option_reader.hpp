@@ -4,8 +4,8 @@
 /// \file
 /// Fills a table of options from the command line, from files and from CAF's configuration.
 
-#include <understudy/transport/option_group.hpp>
-#include <understudy/transport/toml_settings.hpp>
+#include <understudy/detail/runtime/command_line/option_group.hpp>
+#include <understudy/detail/runtime/command_line/toml_settings.hpp>
 #include <understudy/version.hpp>
 
 #include <iostream>

@@ -4,8 +4,8 @@
 /// \file
 /// Reads the file of `--config` with toml11. Only the engine includes this header.
 
-#include <understudy/options/config_parser.hpp>
-#include <understudy/options/option_values.hpp>
+#include <understudy/detail/runtime/options/config_parser.hpp>
+#include <understudy/detail/runtime/options/option_values.hpp>
 
 #include <toml.hpp>
 

@@ -5,8 +5,8 @@
 /// Completes events with the node's role, its leader and the names of members.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/node_event.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
 
 #include <string>
 #include <utility>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/member_name.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/observe/stderr_lines.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/status/events.hpp>
+#include <understudy/detail/runtime/observe/stderr_lines.hpp>
 
 #include <cstdint>
 #include <ostream>

@@ -5,8 +5,8 @@
 /// Validates metrics, because Prometheus discards a whole scrape that has one malformed line.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/status/metric.hpp>
 
 #include <algorithm>
 #include <set>

@@ -6,7 +6,7 @@
 
 #include <understudy/core/text_file.hpp>
 #include <understudy/core/tools/latency_histogram.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/status/metric.hpp>
 
 #include <algorithm>
 #include <array>

@@ -7,8 +7,8 @@
 /// An unread pipe or a stopped terminal blocks the thread that writes to it. So lines that do not
 /// fit are dropped and counted.
 
-#include <understudy/core/descriptor.hpp>
-#include <understudy/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <fcntl.h>
 #include <poll.h>

@@ -4,8 +4,8 @@
 /// \file
 /// The options of a program with their two spellings, and their text for `--help`.
 
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/options/option_values.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/runtime/options/option_values.hpp>
 
 #include <sstream>
 

@@ -4,8 +4,8 @@
 /// \file
 /// Runs an added part as a component, and routes the replies to its requests.
 
-#include <understudy/parts/part_ticket.hpp>
-#include <understudy/parts/running_part.hpp>
+#include <understudy/detail/runtime/parts/part_ticket.hpp>
+#include <understudy/detail/runtime/parts/running_part.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -4,8 +4,8 @@
 /// \file
 /// Counts the calls that a part refuses, and completes its replies.
 
-#include <understudy/core/error_counts.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/error_counts.hpp>
 
 #include <functional>
 #include <utility>

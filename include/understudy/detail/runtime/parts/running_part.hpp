@@ -4,9 +4,9 @@
 /// \file
 /// Runs one instance of a part: keeps its wake time, and reports its failures under its name.
 
+#include <understudy/detail/runtime/parts/part_refusals.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/part_port.hpp>
-#include <understudy/parts/part_refusals.hpp>
 
 #include <exception>
 #include <memory>

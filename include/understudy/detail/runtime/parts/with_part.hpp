@@ -7,8 +7,8 @@
 /// Both run in one thread. So a message that the part passes on keeps its place among the messages
 /// that bypass the part.
 
-#include <understudy/core/routing.hpp>
-#include <understudy/parts/running_part.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/runtime/parts/running_part.hpp>
 
 #include <memory>
 #include <utility>

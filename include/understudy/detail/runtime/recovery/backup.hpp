@@ -6,8 +6,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/recovery/entry_reader.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/runtime/recovery/entry_reader.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <algorithm>
 #include <string>

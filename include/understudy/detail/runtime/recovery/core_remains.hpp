@@ -4,12 +4,12 @@
 /// \file
 /// Takes the data of a running node from its raft core.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/entry_run.hpp>
-#include <understudy/core/log/stored_run.hpp>
-#include <understudy/raft/core.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/log/entry_run.hpp>
+#include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <algorithm>
 #include <utility>

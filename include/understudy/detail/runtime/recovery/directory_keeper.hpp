@@ -6,8 +6,8 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/recovery/head_start.hpp>
-#include <understudy/recovery/sum_file.hpp>
+#include <understudy/detail/runtime/recovery/head_start.hpp>
+#include <understudy/detail/runtime/recovery/sum_file.hpp>
 
 #include <chrono>
 #include <memory>

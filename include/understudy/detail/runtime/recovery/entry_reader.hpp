@@ -4,9 +4,9 @@
 /// \file
 /// Reads the log of a node's remains piece by piece, from files and from memory.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -5,19 +5,19 @@
 /// Finds the log of the id that a directory has retired last.
 ///
 /// `aside-N/` has the log of an earlier id, and N grows with each retirement. The next id may begin
-/// with that log: see membership/start_plan.hpp. Two files limit that:
+/// with that log: see membership_monitor/founding/start_plan.hpp. Two files limit that:
 ///
 /// - `aside-0/diverged` has the id of a node that has differed from another member.
 /// - `aside-N/roster` replaces a log that had to make space. It has one encoded configuration.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/text_file.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/new_file.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/new_file.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/storage/remains.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstdint>

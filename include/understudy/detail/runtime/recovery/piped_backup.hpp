@@ -5,8 +5,8 @@
 /// Opens a backup that may come through a pipe. Its checks need a file, so they get a copy.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/remains_draft.hpp>
-#include <understudy/recovery/remains_image.hpp>
+#include <understudy/detail/runtime/recovery/remains_draft.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include <cstddef>
 #include <cstdlib>

@@ -5,10 +5,10 @@
 /// Verifies a backup by the steps of a restore, without a node and without a store.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/refounding.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/recovery/replay.hpp>
-#include <understudy/replica/replica.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/runtime/recovery/refounding.hpp>
+#include <understudy/detail/runtime/recovery/replay.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <string>
 #include <utility>

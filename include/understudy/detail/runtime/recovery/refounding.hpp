@@ -18,23 +18,23 @@
 /// indexes, so that old and new sessions never share an id (`begin_of_history`).
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/log/snapshot_draft.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/recovery/replay.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/structure_check.hpp>
-#include <understudy/storage/image_stream.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
+#include <understudy/detail/cluster/storage/memory_draft.hpp>
+#include <understudy/detail/runtime/recovery/replay.hpp>
 #include <understudy/storage/load_progress.hpp>
-#include <understudy/storage/memory_draft.hpp>
-#include <understudy/wire/layout.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <algorithm>
 #include <chrono>

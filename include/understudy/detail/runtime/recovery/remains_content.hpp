@@ -7,10 +7,10 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/recovery/remains_format.hpp>
-#include <understudy/storage/directory.hpp>
-#include <understudy/storage/little_endian.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/cluster/storage/directory.hpp>
+#include <understudy/detail/cluster/storage/little_endian.hpp>
+#include <understudy/detail/runtime/recovery/remains_format.hpp>
 #include <understudy/storage/load_progress.hpp>
 
 #include <algorithm>

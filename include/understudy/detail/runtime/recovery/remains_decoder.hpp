@@ -7,14 +7,14 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/recovery/entry_reader.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/recovery/remains_content.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
+#include <understudy/detail/runtime/recovery/entry_reader.hpp>
+#include <understudy/detail/runtime/recovery/remains_content.hpp>
 #include <understudy/storage/entry_record.hpp>
-#include <understudy/storage/image_stream.hpp>
 #include <understudy/storage/load_progress.hpp>
+#include <understudy/storage/remains.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

@@ -4,13 +4,13 @@
 /// \file
 /// Writes a remains file piece by piece, and gives it its name only when it is complete.
 
-#include <understudy/core/descriptor.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/recovery/remains_decoder.hpp>
-#include <understudy/storage/file_names.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/runtime/recovery/remains_decoder.hpp>
 #include <understudy/storage/load_progress.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <fcntl.h>
 #include <sys/file.h>

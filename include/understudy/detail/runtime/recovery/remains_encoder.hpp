@@ -7,11 +7,11 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/recovery/entry_reader.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/recovery/remains_format.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/runtime/recovery/entry_reader.hpp>
+#include <understudy/detail/runtime/recovery/remains_format.hpp>
 #include <understudy/storage/entry_record.hpp>
+#include <understudy/storage/remains.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>

@@ -7,11 +7,11 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/recovery/entry_reader.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/replica/replica.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/runtime/recovery/entry_reader.hpp>
 #include <understudy/storage/load_progress.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <cstdint>
 #include <memory>

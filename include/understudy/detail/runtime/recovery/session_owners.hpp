@@ -5,11 +5,11 @@
 /// Finds the member behind the session of a logged command.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/recovery/entry_reader.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/replica/replica.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/runtime/recovery/entry_reader.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <map>
 #include <string>

@@ -9,8 +9,8 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/text_file.hpp>
-#include <understudy/replica/reply_sums.hpp>
-#include <understudy/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/replica/reply_sums.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstdint>

@@ -4,10 +4,10 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/raft/quorum.hpp>
-#include <understudy/recovery/survivors.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/engine/raft_core/quorum.hpp>
+#include <understudy/storage/survivors.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/node_actors.hpp>
-#include <understudy/actors/shell/answer_async.hpp>
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/incarnations.hpp>
-#include <understudy/actors/shell/message_types.hpp>
-#include <understudy/actors/shell/node_context.hpp>
-#include <understudy/actors/shell/workplace.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/api/node_guests.hpp>
-#include <understudy/api/open_endings.hpp>
-#include <understudy/api/result_slot.hpp>
+#include <understudy/detail/runtime/actors/node_actors.hpp>
+#include <understudy/detail/runtime/actors/shell/answer_async.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/incarnations.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
+#include <understudy/detail/runtime/actors/shell/workplace.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
+#include <understudy/detail/runtime/api/open_endings.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/raft/core.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 
 #include <algorithm>
 #include <atomic>

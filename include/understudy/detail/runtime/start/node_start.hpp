@@ -3,37 +3,38 @@
 
 /// \file
 /// Starts a node: as a new member, as a member that resumes, or as the founder of a recovered
-/// cluster. membership/start_plan.hpp and membership/recovery_plan.hpp make the decisions.
+/// cluster. membership_monitor/founding/start_plan.hpp and
+/// membership_monitor/founding/recovery_plan.hpp make the decisions.
 
-#include <understudy/actors/node_actors.hpp>
-#include <understudy/actors/shell/directory.hpp>
-#include <understudy/actors/shell/network.hpp>
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/core/member_place.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/membership/option_checks.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/recovery_plan.hpp>
-#include <understudy/membership/start_plan.hpp>
-#include <understudy/parts/part_checks.hpp>
-#include <understudy/recovery/head_start.hpp>
-#include <understudy/recovery/refounding.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/replica/view_publisher.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/structure_check.hpp>
-#include <understudy/start/last_place.hpp>
-#include <understudy/start/start_notes.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/member_place.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/cluster/replica/view_publisher.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
+#include <understudy/detail/cluster/storage/earlier_life.hpp>
+#include <understudy/detail/cluster/storage/store_in.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/recovery_plan.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/start_plan.hpp>
+#include <understudy/detail/engine/membership_monitor/option_checks.hpp>
+#include <understudy/detail/runtime/actors/node_actors.hpp>
+#include <understudy/detail/runtime/actors/shell/directory.hpp>
+#include <understudy/detail/runtime/actors/shell/network.hpp>
+#include <understudy/detail/runtime/parts/part_checks.hpp>
+#include <understudy/detail/runtime/recovery/head_start.hpp>
+#include <understudy/detail/runtime/recovery/refounding.hpp>
+#include <understudy/detail/runtime/start/last_place.hpp>
+#include <understudy/detail/runtime/start/start_notes.hpp>
+#include <understudy/options/monitor_options.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/earlier_life.hpp>
-#include <understudy/storage/store_in.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -2,15 +2,15 @@
 #pragma once
 
 /// \file
-/// Reads the file that `node_options::restore` names. membership/restoring_together.hpp decides
-/// whether the node restores it.
+/// Reads the file that `node_options::restore` names.
+/// membership_monitor/founding/restoring_together.hpp decides whether the node restores it.
 
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/backup_id.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/start/node_start.hpp>
+#include <understudy/detail/base/core/log/backup_id.hpp>
+#include <understudy/detail/runtime/start/node_start.hpp>
+#include <understudy/storage/remains.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include <filesystem>
 #include <optional>

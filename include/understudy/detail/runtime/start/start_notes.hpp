@@ -9,11 +9,11 @@
 #include <understudy/api/network_opener.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/storage/peer_file.hpp>
-#include <understudy/storage/posix_directory.hpp>
-#include <understudy/storage/start_file.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/cluster/storage/peer_file.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/start_file.hpp>
 
 #include <chrono>
 #include <cstdint>

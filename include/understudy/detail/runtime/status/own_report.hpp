@@ -5,9 +5,9 @@
 /// Makes the report that a node sends in a survey.
 
 #include <understudy/core/member_report.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/membership/seats/sentences.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/sentences.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>
 

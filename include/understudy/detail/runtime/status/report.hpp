@@ -5,15 +5,15 @@
 /// Copies the state of each kind of component to its node's status, after each batch. It copies
 /// counters as whole structs, so metric_table.hpp can read each of their fields.
 
-#include <understudy/forwarding/client.hpp>
-#include <understudy/forwarding/forwarder.hpp>
-#include <understudy/listener/puller.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/raft/core.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/status/status_board.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/storage/log_writer.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/engine/request_forwarder/client.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
+#include <understudy/detail/runtime/status/status_board.hpp>
 #include <understudy/storage/any_store.hpp>
-#include <understudy/storage/log_writer.hpp>
 
 #include <chrono>
 

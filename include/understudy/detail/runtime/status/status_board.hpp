@@ -5,26 +5,26 @@
 /// Collects the reports of a node's actors, and builds a `node_status` from them.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/connection_counters.hpp>
-#include <understudy/core/error_counts.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/starts.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/forwarding/counters.hpp>
-#include <understudy/listener/counters.hpp>
-#include <understudy/membership/leave_step.hpp>
-#include <understudy/membership/leaving/replaced.hpp>
-#include <understudy/membership/seats/plan_result.hpp>
-#include <understudy/roster/role_of.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
-#include <understudy/roster/survival.hpp>
-#include <understudy/status/open_steps.hpp>
+#include <understudy/detail/base/core/connection_counters.hpp>
+#include <understudy/detail/base/core/error_counts.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/cluster/roster/role_of.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/survival.hpp>
+#include <understudy/detail/engine/listener_puller/counters.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/leave_step.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/replaced.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
+#include <understudy/detail/engine/request_forwarder/counters.hpp>
+#include <understudy/detail/runtime/status/open_steps.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>

@@ -14,11 +14,11 @@
 
 #include <understudy/core/time.hpp>
 #include <understudy/core/timing.hpp>
-#include <understudy/forwarding/options.hpp>
-#include <understudy/listener/options.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/protocol/connection_options.hpp>
-#include <understudy/raft/options.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
+#include <understudy/options/core_options.hpp>
+#include <understudy/options/forwarder_options.hpp>
+#include <understudy/options/monitor_options.hpp>
+#include <understudy/options/puller_options.hpp>
 
 #include <chrono>
 #include <cstdint>

@@ -7,11 +7,11 @@
 /// CAF can connect too, but waits as long as the system does, which is minutes for a host that does
 /// not answer.
 
-#include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/file_budget.hpp>
-#include <understudy/core/tools/system_calls.hpp>
-#include <understudy/transport/blocking_call.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/runtime/transport/blocking_call.hpp>
 
 #include <netdb.h>
 #include <netinet/in.h>

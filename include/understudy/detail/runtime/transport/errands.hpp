@@ -4,16 +4,16 @@
 /// \file
 /// Runs the blocking calls of an exchange, each in a thread of its own.
 
-#include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/own_threads.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/dial_plan.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/transport/dialer.hpp>
-#include <understudy/transport/exchange_messages.hpp>
-#include <understudy/transport/unsent_data.hpp>
+#include <understudy/detail/cluster/protocol/dial_plan.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
+#include <understudy/detail/runtime/transport/exchange_messages.hpp>
+#include <understudy/detail/runtime/transport/unsent_data.hpp>
 
 #include <caf/io/broker.hpp>
 

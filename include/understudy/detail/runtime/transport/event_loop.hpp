@@ -8,12 +8,12 @@
 /// would delay heartbeats, and a handler that waits for a call would wait forever.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/core/tools/file_budget.hpp>
-#include <understudy/core/tools/polling_rule.hpp>
-#include <understudy/core/tools/system_calls.hpp>
-#include <understudy/transport/loop_jobs.hpp>
-#include <understudy/transport/loop_timers.hpp>
-#include <understudy/transport/single_read_scribe.hpp>
+#include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/base/core/tools/polling_rule.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/runtime/transport/loop_jobs.hpp>
+#include <understudy/detail/runtime/transport/loop_timers.hpp>
+#include <understudy/detail/runtime/transport/single_read_scribe.hpp>
 
 #include <caf/io/broker.hpp>
 #include <caf/io/middleman.hpp>

@@ -6,9 +6,9 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/transport/dialer.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -4,16 +4,16 @@
 /// \file
 /// Provides proxy actors that forward messages to the actors of nodes in other processes.
 
-#include <understudy/actors/shell/links.hpp>
-#include <understudy/actors/shell/message_types.hpp>
-#include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/mistakes.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/message_codec.hpp>
-#include <understudy/transport/exchange_messages.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/message_codec.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/actors/shell/workplace.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
+#include <understudy/detail/runtime/transport/exchange_messages.hpp>
 
 #include <caf/io/network/multiplexer.hpp>
 

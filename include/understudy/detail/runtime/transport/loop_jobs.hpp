@@ -7,7 +7,7 @@
 /// CAF's own queue costs three system calls for each job from another thread. This queue costs none
 /// while the loop is awake.
 
-#include <understudy/transport/loop_signal.hpp>
+#include <understudy/detail/runtime/transport/loop_signal.hpp>
 
 #include <caf/intrusive_ptr.hpp>
 #include <caf/resumable.hpp>

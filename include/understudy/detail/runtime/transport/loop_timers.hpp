@@ -5,9 +5,9 @@
 /// Runs the timers of an event loop's actors in that loop. CAF's clock would wake its own thread
 /// twice for each timer.
 
-#include <understudy/actors/shell/alarm_clock.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/transport/loop_signal.hpp>
+#include <understudy/detail/runtime/actors/shell/alarm_clock.hpp>
+#include <understudy/detail/runtime/transport/loop_signal.hpp>
 
 #include <sys/timerfd.h>
 

@@ -7,10 +7,10 @@
 /// A port reports its queued connections until they are accepted. CAF's own doorman retries at
 /// once, so it would silently occupy a processor until the shortage has passed.
 
-#include <understudy/actors/shell/alarm_clock.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/file_budget.hpp>
-#include <understudy/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/runtime/actors/shell/alarm_clock.hpp>
 
 #include <caf/io/abstract_broker.hpp>
 #include <caf/io/doorman.hpp>

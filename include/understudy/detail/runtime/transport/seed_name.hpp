@@ -3,7 +3,7 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
 
 #include <span>
 

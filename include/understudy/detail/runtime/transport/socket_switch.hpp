@@ -9,7 +9,7 @@
 /// triggered and closed, its socket stays open. So each connection has at most one change in a
 /// round.
 
-#include <understudy/transport/event_loop.hpp>
+#include <understudy/detail/runtime/transport/event_loop.hpp>
 
 #include <caf/io/broker.hpp>
 #include <caf/io/network/multiplexer.hpp>

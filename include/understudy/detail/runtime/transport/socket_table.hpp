@@ -7,13 +7,13 @@
 /// CAF writes in the next round of its event loop, after three more system calls. So data goes
 /// directly to the socket, and CAF only gets the part that does not fit there.
 
-#include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/switchboard_outbox.hpp>
-#include <understudy/transport/read_size.hpp>
-#include <understudy/transport/socket_switch.hpp>
-#include <understudy/transport/unsent_data.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_outbox.hpp>
+#include <understudy/detail/runtime/transport/read_size.hpp>
+#include <understudy/detail/runtime/transport/socket_switch.hpp>
+#include <understudy/detail/runtime/transport/unsent_data.hpp>
 
 #include <caf/io/broker.hpp>
 

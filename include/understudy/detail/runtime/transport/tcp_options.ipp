@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/protocol/versions.hpp>
-#include <understudy/transport/tcp_options.hpp>
+#include <understudy/detail/cluster/protocol/versions.hpp>
+#include <understudy/options/tcp_options.hpp>
 
 #include <cstdint>
 

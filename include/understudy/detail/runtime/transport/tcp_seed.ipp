@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/transport/seed_name.hpp>
-#include <understudy/transport/tcp_seed.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/runtime/transport/seed_name.hpp>
+#include <understudy/options/tcp_seed.hpp>
 
 #include <string>
 #include <string_view>

@@ -7,12 +7,12 @@
 #include <understudy/api/network_opener.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/endpoint.hpp>
-#include <understudy/protocol/hello.hpp>
-#include <understudy/protocol/switchboard_options.hpp>
-#include <understudy/protocol/versions.hpp>
-#include <understudy/timing/profiles.hpp>
-#include <understudy/transport/tcp_options.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/hello.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_options.hpp>
+#include <understudy/detail/cluster/protocol/versions.hpp>
+#include <understudy/detail/runtime/timing/profiles.hpp>
+#include <understudy/options/tcp_options.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,9 +7,9 @@
 /// CAF keeps a closed socket until it has written all data, and its event loop cannot end before
 /// that. A dead or paused peer takes no data.
 
-#include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <fcntl.h>
 #include <poll.h>

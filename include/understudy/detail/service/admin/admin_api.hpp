@@ -4,17 +4,17 @@
 /// \file
 /// Serves the requests of `admin_table` over HTTP, and validates their parameters.
 
-#include <understudy/admin/admin_call.hpp>
-#include <understudy/admin/admin_service.hpp>
-#include <understudy/admin/admin_table.hpp>
-#include <understudy/admin/admin_types.hpp>
-#include <understudy/admin/member_names.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/service/admin/admin_call.hpp>
+#include <understudy/detail/service/admin/admin_service.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
+#include <understudy/detail/service/admin/admin_types.hpp>
+#include <understudy/detail/service/admin/member_names.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
+#include <understudy/detail/service/http/http_routes.hpp>
+#include <understudy/detail/service/http/openapi.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/http_parameters.hpp>
-#include <understudy/http/http_routes.hpp>
-#include <understudy/http/openapi.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -190,5 +190,5 @@ private:
 } // namespace understudy::web
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/admin/admin_table_engine.hpp>
+#include <understudy/detail/service/admin/admin_table.ipp>
 #endif

@@ -4,11 +4,11 @@
 /// \file
 /// The input of the function that serves an admin request.
 
-#include <understudy/admin/admin_service.hpp>
-#include <understudy/admin/admin_table.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/service/admin/admin_service.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/status/status.hpp>
 

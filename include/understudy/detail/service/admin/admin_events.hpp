@@ -4,12 +4,12 @@
 /// \file
 /// Keeps the newest events of a node, and serves them as `GET /admin/events`.
 
-#include <understudy/admin/event_log.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/http/event_stream.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
+#include <understudy/detail/service/http/event_stream.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/observe/events.hpp>
+#include <understudy/status/events.hpp>
 #include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>

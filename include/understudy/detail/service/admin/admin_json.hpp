@@ -4,17 +4,17 @@
 /// \file
 /// Converts the bodies of the admin API to and from JSON.
 
-#include <understudy/admin/event_log.hpp>
-#include <understudy/admin/member_names.hpp>
-#include <understudy/admin/status_json.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/setting_table.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/http/json_bodies.hpp>
-#include <understudy/membership/forecast.hpp>
-#include <understudy/membership/journal_line.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
+#include <understudy/detail/service/admin/member_names.hpp>
+#include <understudy/detail/service/admin/status_json.hpp>
+#include <understudy/detail/service/http/json_bodies.hpp>
 #include <understudy/roster/settings.hpp>
+#include <understudy/status/forecast.hpp>
+#include <understudy/status/journal_line.hpp>
 #include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>

@@ -4,16 +4,16 @@
 /// \file
 /// The interface between the admin API and a node. Tests of the API replace the node.
 
-#include <understudy/admin/admin_events.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/detail/service/admin/admin_events.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/membership/forecast.hpp>
-#include <understudy/membership/journal_line.hpp>
-#include <understudy/recovery/remains.hpp>
+#include <understudy/status/forecast.hpp>
+#include <understudy/status/journal_line.hpp>
 #include <understudy/status/status.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <functional>
 #include <vector>

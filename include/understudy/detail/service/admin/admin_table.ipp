@@ -4,19 +4,19 @@
 //
 // The table of all admin requests, after the functions that serve them.
 
-#include <understudy/admin/admin_call.hpp>
-#include <understudy/admin/admin_events.hpp>
-#include <understudy/admin/admin_json.hpp>
-#include <understudy/admin/admin_table.hpp>
-#include <understudy/admin/member_names.hpp>
-#include <understudy/admin/remains_answer.hpp>
-#include <understudy/admin/status_json.hpp>
+#include <understudy/detail/service/admin/admin_call.hpp>
+#include <understudy/detail/service/admin/admin_events.hpp>
+#include <understudy/detail/service/admin/admin_json.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
+#include <understudy/detail/service/admin/member_names.hpp>
+#include <understudy/detail/service/admin/remains_answer.hpp>
+#include <understudy/detail/service/admin/status_json.hpp>
 #include <understudy/api/rescue.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/membership/forecast.hpp>
-#include <understudy/status/open_steps.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/status/forecast.hpp>
+#include <understudy/detail/runtime/status/open_steps.hpp>
 
 #include <nlohmann/json.hpp>
 

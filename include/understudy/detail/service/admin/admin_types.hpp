@@ -5,8 +5,8 @@
 /// The types of the status and of the other bodies of the admin API, for `/openapi.json`.
 
 #include <understudy/core/setting_table.hpp>
-#include <understudy/http/body_types.hpp>
-#include <understudy/http/openapi.hpp>
+#include <understudy/detail/service/http/body_types.hpp>
+#include <understudy/detail/service/http/openapi.hpp>
 
 #include <string>
 

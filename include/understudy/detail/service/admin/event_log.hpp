@@ -11,8 +11,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/text_file.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/observe/stderr_lines.hpp>
+#include <understudy/detail/runtime/observe/stderr_lines.hpp>
+#include <understudy/status/events.hpp>
 
 #include <array>
 #include <chrono>

@@ -4,9 +4,9 @@
 /// \file
 /// Counts the requests of an HTTP port, and reports them as metrics.
 
-#include <understudy/http/http_limits.hpp>
+#include <understudy/detail/service/http/http_limits.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/status/metric.hpp>
 
 #include <chrono>
 #include <cstddef>

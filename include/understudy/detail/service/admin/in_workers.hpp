@@ -5,9 +5,9 @@
 /// Reads the files of a response in the worker threads of a loop, so that a slow disk delays no
 /// other caller.
 
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/io_loop.hpp>
 
 #include <functional>
 #include <memory>

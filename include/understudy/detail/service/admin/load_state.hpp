@@ -4,7 +4,7 @@
 /// \file
 /// Replies to requests while a node loads its data.
 
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/storage/load_progress.hpp>
 

@@ -5,11 +5,11 @@
 /// Converts between member ids and member names.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/status/status.hpp>
 

@@ -4,9 +4,9 @@
 /// \file
 /// The responses to `/livez` and `/readyz`.
 
-#include <understudy/admin/status_json.hpp>
-#include <understudy/core/public_text.hpp>
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/base/core/public_text.hpp>
+#include <understudy/detail/service/admin/status_json.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>

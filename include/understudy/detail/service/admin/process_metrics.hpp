@@ -5,8 +5,8 @@
 /// The metrics that each service adds to those of its node.
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/observe/metric.hpp>
-#include <understudy/observe/stderr_lines.hpp>
+#include <understudy/detail/runtime/observe/stderr_lines.hpp>
+#include <understudy/status/metric.hpp>
 
 #include <unistd.h>
 

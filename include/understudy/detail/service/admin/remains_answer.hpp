@@ -4,10 +4,10 @@
 /// \file
 /// Sends a node's data as the body of a response.
 
-#include <understudy/admin/admin_table.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/runtime/recovery/remains_encoder.hpp>
+#include <understudy/detail/service/admin/admin_table.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/recovery/remains_encoder.hpp>
 
 #include <charconv>
 #include <cstdint>

@@ -5,8 +5,8 @@
 /// Converts a node's status to JSON. Ids are strings, because many JSON parsers cannot represent
 /// 64-bit numbers.
 
-#include <understudy/core/member_name.hpp>
-#include <understudy/membership/leave_step.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/leave_step.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>
 

@@ -8,7 +8,7 @@
 /// with `?` is optional. A type is one of JSON, `any`, `base64`, a list of words or the name of an
 /// object. A type of JSON may end with `|null`.
 
-#include <understudy/http/http_target.hpp>
+#include <understudy/detail/service/http/http_target.hpp>
 
 #include <nlohmann/json.hpp>
 

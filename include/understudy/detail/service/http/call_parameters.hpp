@@ -5,7 +5,7 @@
 /// Reads the parts of a request one after the other, and keeps the first failure for the end.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/http/http_parameters.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
 
 #include <chrono>
 #include <cstdint>

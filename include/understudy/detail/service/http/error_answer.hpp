@@ -5,8 +5,8 @@
 /// Builds error responses from the table in http_errors.hpp.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/public_text.hpp>
-#include <understudy/http/http_errors.hpp>
+#include <understudy/detail/base/core/public_text.hpp>
+#include <understudy/detail/service/http/http_errors.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <nlohmann/json.hpp>

@@ -4,9 +4,9 @@
 /// \file
 /// Responses with server-sent events, in the form that proxies and browsers need.
 
-#include <understudy/http/entity_tags.hpp>
+#include <understudy/detail/service/http/entity_tags.hpp>
+#include <understudy/detail/service/http/http_target.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/http_target.hpp>
 
 #include <nlohmann/json.hpp>
 

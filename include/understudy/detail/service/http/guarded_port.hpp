@@ -5,12 +5,12 @@
 /// Combines an HTTP server with the certificate and the tokens of its port.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/http/event_stream.hpp>
-#include <understudy/http/http_server.hpp>
-#include <understudy/http/io_loop.hpp>
-#include <understudy/http/port_guard.hpp>
-#include <understudy/http/port_secrets.hpp>
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/service/http/event_stream.hpp>
+#include <understudy/detail/service/http/http_server.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
+#include <understudy/detail/service/http/port_guard.hpp>
+#include <understudy/detail/service/http/port_secrets.hpp>
 
 #include <cstddef>
 #include <functional>

@@ -4,10 +4,10 @@
 /// \file
 /// A table of routes. It dispatches requests and generates the documentation.
 
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/write_headers.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/write_headers.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -8,12 +8,12 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/http/cors_rules.hpp>
-#include <understudy/http/http_limits.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/service/http/cors_rules.hpp>
+#include <understudy/detail/service/http/http_limits.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/io_loop.hpp>
-#include <understudy/protocol/endpoint.hpp>
 
 #include <functional>
 #include <memory>
@@ -101,5 +101,5 @@ private:
 } // namespace understudy::web
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/http/http_server_engine.hpp>
+#include <understudy/detail/service/http/http_server.ipp>
 #endif

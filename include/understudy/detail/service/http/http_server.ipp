@@ -4,11 +4,11 @@
 //
 // Listens on a port, and accepts its connections. beast/connection.hpp serves them.
 
-#include <understudy/core/seam.hpp>
-#include <understudy/core/tools/file_budget.hpp>
-#include <understudy/http/beast/connection.hpp>
-#include <understudy/http/beast/port_state.hpp>
-#include <understudy/http/http_server.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/service/http/beast/connection.hpp>
+#include <understudy/detail/service/http/beast/port_state.hpp>
+#include <understudy/detail/service/http/http_server.hpp>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>

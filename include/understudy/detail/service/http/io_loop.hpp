@@ -6,8 +6,8 @@
 ///
 /// This interface hides Asio, which is slow to compile.
 
-#include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -83,5 +83,5 @@ private:
 } // namespace understudy::web
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/http/io_loop_engine.hpp>
+#include <understudy/detail/service/http/io_loop.ipp>
 #endif

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/seam.hpp>
-#include <understudy/core/tools/thread_room.hpp>
-#include <understudy/http/io_loop.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/thread_room.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>

@@ -4,13 +4,13 @@
 /// \file
 /// Describes a table of routes as an OpenAPI 3.0 document.
 
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/http/body_types.hpp>
-#include <understudy/http/common_headers.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/http_errors.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/service/http/body_types.hpp>
+#include <understudy/detail/service/http/common_headers.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/http_errors.hpp>
+#include <understudy/detail/service/http/http_routes.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/http_routes.hpp>
 #include <understudy/version.hpp>
 
 #include <nlohmann/json.hpp>

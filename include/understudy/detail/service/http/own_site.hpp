@@ -4,8 +4,8 @@
 /// \file
 /// Tells the requests of a port's own pages from those that a foreign page makes a browser send.
 
+#include <understudy/detail/service/http/port_options.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/port_options.hpp>
 
 #include <string>
 #include <string_view>

@@ -5,9 +5,9 @@
 /// Checks the options of a port, and names each invalid option as its user has written it.
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/core/tools/system_calls.hpp>
-#include <understudy/http/port_options.hpp>
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/service/http/port_options.hpp>
 
 #include <cstddef>
 #include <filesystem>

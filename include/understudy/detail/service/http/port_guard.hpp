@@ -4,13 +4,13 @@
 /// \file
 /// Checks the caller, the origin and the host of each request, before an API receives it.
 
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/http/cors_rules.hpp>
-#include <understudy/http/error_answer.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/http/cors_rules.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/own_site.hpp>
+#include <understudy/detail/service/http/port_options.hpp>
+#include <understudy/detail/service/http/port_secrets.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/own_site.hpp>
-#include <understudy/http/port_options.hpp>
-#include <understudy/http/port_secrets.hpp>
 
 #include <functional>
 #include <optional>

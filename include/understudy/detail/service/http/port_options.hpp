@@ -4,9 +4,9 @@
 /// \file
 /// The options that both the HTTP port and the admin port have, and the URL of a port.
 
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/http/cors_rules.hpp>
-#include <understudy/protocol/endpoint.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/service/http/cors_rules.hpp>
 
 #include <unistd.h>
 

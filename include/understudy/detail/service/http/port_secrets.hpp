@@ -5,10 +5,10 @@
 /// Keeps the certificate and the tokens of a port, and renews them from their files.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/http/port_options.hpp>
-#include <understudy/http/token_file.hpp>
-#include <understudy/security/file_changes.hpp>
-#include <understudy/security/tls_context.hpp>
+#include <understudy/detail/base/security/file_changes.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
+#include <understudy/detail/service/http/port_options.hpp>
+#include <understudy/detail/service/http/token_file.hpp>
 
 #include <openssl/crypto.h>
 

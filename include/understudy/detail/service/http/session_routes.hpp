@@ -5,12 +5,12 @@
 /// Serves the routes that open, keep and close the sessions of HTTP callers.
 
 #include <understudy/api/calls.hpp>
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/http/body_types.hpp>
-#include <understudy/http/call_parameters.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/http_routes.hpp>
-#include <understudy/http/session_token.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/service/http/body_types.hpp>
+#include <understudy/detail/service/http/call_parameters.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/http_routes.hpp>
+#include <understudy/detail/service/http/session_token.hpp>
 #include <understudy/status/status.hpp>
 
 #include <chrono>

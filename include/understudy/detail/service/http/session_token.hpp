@@ -10,10 +10,10 @@
 
 #include <understudy/api/calls.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/hex.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/http/http_parameters.hpp>
+#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
 
 #include <array>
 #include <charconv>

@@ -6,8 +6,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/text_file.hpp>
-#include <understudy/http/port_checks.hpp>
-#include <understudy/security/secret_file.hpp>
+#include <understudy/detail/base/security/secret_file.hpp>
+#include <understudy/detail/service/http/port_checks.hpp>
 
 #include <algorithm>
 #include <cstddef>

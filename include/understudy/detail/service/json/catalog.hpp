@@ -5,8 +5,8 @@
 /// Lists the requests of a service by their names, and encodes them from JSON.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/json/converter.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/service/json/converter.hpp>
 #include <understudy/json/service_description.hpp>
 
 #include <cstddef>
@@ -114,5 +114,5 @@ struct catalog {
 } // namespace understudy::web::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/json/catalog_engine.hpp>
+#include <understudy/detail/service/json/catalog.ipp>
 #endif

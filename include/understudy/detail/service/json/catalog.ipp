@@ -4,14 +4,14 @@
 /// \file
 /// Implements `catalog`.
 
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/http/json_bytes.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/json/schema.hpp>
-#include <understudy/json/structure_rules.hpp>
-#include <understudy/wire/request.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/json/schema.hpp>
+#include <understudy/detail/service/json/structure_rules.hpp>
+#include <understudy/detail/base/wire/request.hpp>
 
 #include <algorithm>
 #include <array>

@@ -5,8 +5,8 @@
 /// The rules that both directions of the converter and the schemas share.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/json/numbers.hpp>
-#include <understudy/wire/description.hpp>
+#include <understudy/detail/base/wire/description.hpp>
+#include <understudy/detail/service/json/numbers.hpp>
 
 #include <algorithm>
 #include <cstddef>

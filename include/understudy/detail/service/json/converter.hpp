@@ -7,9 +7,9 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/json/hidden_fields.hpp>
-#include <understudy/wire/description.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/wire/description.hpp>
+#include <understudy/detail/service/json/hidden_fields.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -59,5 +59,5 @@ json_field(std::string_view name, const wire::detail::description& type,
 } // namespace understudy::web::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/json/converter_engine.hpp>
+#include <understudy/detail/service/json/converter.ipp>
 #endif

@@ -4,11 +4,11 @@
 /// \file
 /// Repeats the passes of `json_reader` and `json_writer` until their result is complete.
 
-#include <understudy/core/seam.hpp>
-#include <understudy/http/json_check.hpp>
-#include <understudy/json/converter.hpp>
-#include <understudy/json/json_reader.hpp>
-#include <understudy/json/json_writer.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/service/http/json_check.hpp>
+#include <understudy/detail/service/json/converter.hpp>
+#include <understudy/detail/service/json/json_reader.hpp>
+#include <understudy/detail/service/json/json_writer.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstdint>

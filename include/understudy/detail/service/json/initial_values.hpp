@@ -4,8 +4,8 @@
 /// \file
 /// Provides the values of the fields that a body omits. They may come from a clock, or be random.
 
-#include <understudy/json/json_tree.hpp>
-#include <understudy/json/json_writer.hpp>
+#include <understudy/detail/service/json/json_tree.hpp>
+#include <understudy/detail/service/json/json_writer.hpp>
 
 #include <algorithm>
 #include <cstddef>

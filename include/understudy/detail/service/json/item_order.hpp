@@ -4,10 +4,10 @@
 /// \file
 /// Sorts the items of a map or a set in JSON, so that a retry in another order gets equal bytes.
 
-#include <understudy/http/json_bytes.hpp>
-#include <understudy/json/json_tree.hpp>
-#include <understudy/json/numbers.hpp>
-#include <understudy/wire/description.hpp>
+#include <understudy/detail/base/wire/description.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
+#include <understudy/detail/service/json/json_tree.hpp>
+#include <understudy/detail/service/json/numbers.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,14 +4,14 @@
 /// \file
 /// Checks a JSON tree against a description, and encodes it.
 
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/http/json_bytes.hpp>
-#include <understudy/json/conversion.hpp>
-#include <understudy/json/initial_values.hpp>
-#include <understudy/json/item_order.hpp>
-#include <understudy/json/json_tree.hpp>
-#include <understudy/json/numbers.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
+#include <understudy/detail/service/json/conversion.hpp>
+#include <understudy/detail/service/json/initial_values.hpp>
+#include <understudy/detail/service/json/item_order.hpp>
+#include <understudy/detail/service/json/json_tree.hpp>
+#include <understudy/detail/service/json/numbers.hpp>
 
 #include <algorithm>
 #include <cstddef>

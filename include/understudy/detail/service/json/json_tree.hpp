@@ -6,8 +6,8 @@
 /// time in nanoseconds.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/hex.hpp>
-#include <understudy/http/json_bytes.hpp>
+#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
 
 #include <nlohmann/json.hpp>
 

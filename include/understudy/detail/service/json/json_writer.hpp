@@ -4,11 +4,11 @@
 /// \file
 /// Decodes the bytes of a described value, and writes them as JSON.
 
-#include <understudy/http/json_bytes.hpp>
-#include <understudy/json/conversion.hpp>
-#include <understudy/json/hidden_fields.hpp>
-#include <understudy/json/json_tree.hpp>
-#include <understudy/json/numbers.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
+#include <understudy/detail/service/json/conversion.hpp>
+#include <understudy/detail/service/json/hidden_fields.hpp>
+#include <understudy/detail/service/json/json_tree.hpp>
+#include <understudy/detail/service/json/numbers.hpp>
 
 #include <cstddef>
 #include <cstdint>

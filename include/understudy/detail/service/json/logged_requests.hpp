@@ -5,10 +5,10 @@
 /// Names the command of a log entry, and the messages and commands that it carries.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/command_part.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/json/mail_json.hpp>
-#include <understudy/wire/members.hpp>
+#include <understudy/detail/base/core/command_part.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/json/mail_json.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,12 +4,12 @@
 /// \file
 /// Replaces the encoded states and messages in a reply of `mailboxes` with their fields.
 
-#include <understudy/http/json_bytes.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/json/conversion.hpp>
-#include <understudy/json/converter.hpp>
-#include <understudy/json/json_tree.hpp>
-#include <understudy/wire/request.hpp>
+#include <understudy/detail/base/wire/request.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/json/conversion.hpp>
+#include <understudy/detail/service/json/converter.hpp>
+#include <understudy/detail/service/json/json_tree.hpp>
 
 #include <algorithm>
 #include <string>

@@ -4,7 +4,7 @@
 /// \file
 /// Converts described numbers to and from decimal text, without a loss. Durations are in seconds.
 
-#include <understudy/wire/description.hpp>
+#include <understudy/detail/base/wire/description.hpp>
 
 #include <array>
 #include <charconv>

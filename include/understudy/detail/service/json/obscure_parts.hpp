@@ -4,7 +4,7 @@
 /// \file
 /// Lists the parts of a type that its JSON shows as base64, or without their names.
 
-#include <understudy/json/conversion.hpp>
+#include <understudy/detail/service/json/conversion.hpp>
 
 #include <string>
 

@@ -4,8 +4,8 @@
 /// \file
 /// Presents the JSON of a described type: as a short text, and as a schema of OpenAPI 3.0.
 
-#include <understudy/http/body_types.hpp>
-#include <understudy/json/conversion.hpp>
+#include <understudy/detail/service/http/body_types.hpp>
+#include <understudy/detail/service/json/conversion.hpp>
 
 #include <map>
 #include <string>

@@ -7,12 +7,12 @@
 /// It is stricter than a request, because an unknown or a missing field would silently lose data.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/nearest_name.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/json/conversion.hpp>
-#include <understudy/json/converter.hpp>
-#include <understudy/json/json_tree.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/json/conversion.hpp>
+#include <understudy/detail/service/json/converter.hpp>
+#include <understudy/detail/service/json/json_tree.hpp>
 
 #include <algorithm>
 #include <exception>

@@ -5,7 +5,7 @@
 
 namespace understudy::ui {
 
-/// The JavaScript of the page. It shows the JSON of ui/survey_json.hpp.
+/// The JavaScript of the page. It shows the JSON of page/survey_json.hpp.
 inline constexpr std::string_view script = R"js(
 'use strict';
 const $ = id => document.getElementById(id);

@@ -4,9 +4,9 @@
 /// \file
 /// Writes a survey as JSON for the page. Ids are strings, because they do not fit into a double.
 
-#include <understudy/core/member_name.hpp>
-#include <understudy/core/public_text.hpp>
 #include <understudy/core/setting_table.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/public_text.hpp>
 #include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>

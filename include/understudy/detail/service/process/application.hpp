@@ -5,11 +5,11 @@
 /// The part of a service that belongs to the application, independent of its state machine's type.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/api/start.hpp>
-#include <understudy/core/tools/thread_room.hpp>
+#include <understudy/detail/base/core/tools/thread_room.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/start.hpp>
 #include <understudy/json/service_description.hpp>
-#include <understudy/observe/metric.hpp>
+#include <understudy/status/metric.hpp>
 
 #include <algorithm>
 #include <atomic>

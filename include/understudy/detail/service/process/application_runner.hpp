@@ -4,10 +4,10 @@
 /// \file
 /// Calls the application's function, and stops the actors and threads that it has started.
 
-#include <understudy/api/node_guests.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/service/application.hpp>
-#include <understudy/service/main_thread.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
+#include <understudy/detail/service/process/application.hpp>
+#include <understudy/detail/service/process/main_thread.hpp>
 
 #include <atomic>
 #include <memory>

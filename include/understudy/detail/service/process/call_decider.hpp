@@ -5,9 +5,9 @@
 /// Asks `admin_options::authorize`, and brings its decision back into the thread of the loop.
 
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/valid_answer.hpp>
-#include <understudy/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/valid_answer.hpp>
 #include <understudy/service/authorize.hpp>
 
 #include <atomic>

@@ -5,13 +5,13 @@
 /// Checks the files of a service for `--check-config`. It opens no port and locks no directory, so
 /// it can run beside the node.
 
-#include <understudy/http/port_checks.hpp>
-#include <understudy/http/port_secrets.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/runtime/transport/dialer.hpp>
+#include <understudy/detail/service/http/port_checks.hpp>
+#include <understudy/detail/service/http/port_secrets.hpp>
+#include <understudy/options/tcp_options.hpp>
 #include <understudy/service/admin_port.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/posix_directory.hpp>
-#include <understudy/transport/dialer.hpp>
-#include <understudy/transport/tcp_options.hpp>
 
 #include <unistd.h>
 

@@ -5,7 +5,7 @@
 /// Logs the named actor whose thread gets a fatal signal, and then passes that signal on.
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/core/tools/handler_trace.hpp>
+#include <understudy/detail/base/core/tools/handler_trace.hpp>
 
 #include <poll.h>
 #include <pthread.h>

@@ -7,7 +7,7 @@
 /// A service with only loopback ports is a first try or a test, so it needs no option for either.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/http/port_checks.hpp>
+#include <understudy/detail/service/http/port_checks.hpp>
 #include <understudy/service/service_options.hpp>
 
 #include <algorithm>

@@ -4,15 +4,15 @@
 /// \file
 /// Serves the routes of the admin port that show and change the data of any service.
 
-#include <understudy/admin/admin_api.hpp>
-#include <understudy/core/causes.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/json/mail_json.hpp>
-#include <understudy/json/state_reader.hpp>
-#include <understudy/json/structure_rules.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/service/admin/admin_api.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/json/mail_json.hpp>
+#include <understudy/detail/service/json/state_reader.hpp>
+#include <understudy/detail/service/json/structure_rules.hpp>
+#include <understudy/detail/service/process/history_pages.hpp>
+#include <understudy/detail/service/process/json_calls.hpp>
 #include <understudy/service/admin_options.hpp>
-#include <understudy/service/history_pages.hpp>
-#include <understudy/service/json_calls.hpp>
 
 #include <algorithm>
 #include <cstddef>

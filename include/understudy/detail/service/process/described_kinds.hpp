@@ -4,10 +4,10 @@
 /// \file
 /// Checks the kinds in `admin_options::api`, which a service knows before its hosts start.
 
-#include <understudy/api/node_guests.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/replica/state_checks.hpp>
-#include <understudy/service/application.hpp>
+#include <understudy/detail/cluster/replica/state_checks.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/process/application.hpp>
 #include <understudy/service/service_options.hpp>
 
 #include <future>

@@ -5,10 +5,10 @@
 /// Calls the handlers of an application's own routes, and ensures that each request gets a reply.
 
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/http_routes.hpp>
-#include <understudy/http/valid_answer.hpp>
-#include <understudy/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/http_routes.hpp>
+#include <understudy/detail/service/http/valid_answer.hpp>
 #include <understudy/service/admin_options.hpp>
 
 #include <atomic>

@@ -4,11 +4,11 @@
 /// \file
 /// Lists the commands that a node has applied since its newest snapshot, for `nodectl history`.
 
-#include <understudy/admin/event_log.hpp>
-#include <understudy/http/call_parameters.hpp>
-#include <understudy/json/logged_requests.hpp>
-#include <understudy/recovery/entry_reader.hpp>
-#include <understudy/recovery/session_owners.hpp>
+#include <understudy/detail/runtime/recovery/entry_reader.hpp>
+#include <understudy/detail/runtime/recovery/session_owners.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
+#include <understudy/detail/service/http/call_parameters.hpp>
+#include <understudy/detail/service/json/logged_requests.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>

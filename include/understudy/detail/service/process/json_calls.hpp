@@ -4,16 +4,16 @@
 /// \file
 /// Sends HTTP requests with JSON bodies to a node, as commands, queries and messages.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/http/call_parameters.hpp>
-#include <understudy/http/entity_tags.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/io_loop.hpp>
-#include <understudy/http/receipt_headers.hpp>
-#include <understudy/http/session_routes.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/service/any_node.hpp>
-#include <understudy/service/topic_stream.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/service/http/call_parameters.hpp>
+#include <understudy/detail/service/http/entity_tags.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
+#include <understudy/detail/service/http/receipt_headers.hpp>
+#include <understudy/detail/service/http/session_routes.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/process/any_node.hpp>
+#include <understudy/detail/service/process/topic_stream.hpp>
 
 #include <chrono>
 #include <cstddef>

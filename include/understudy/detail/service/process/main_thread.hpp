@@ -4,12 +4,12 @@
 /// \file
 /// The waits of a service's main thread, during which it takes signals and feeds the watchdog.
 
-#include <understudy/admin/event_log.hpp>
-#include <understudy/admin/exit_code.hpp>
-#include <understudy/core/tools/thread_room.hpp>
-#include <understudy/service/any_node.hpp>
-#include <understudy/service/service_manager.hpp>
-#include <understudy/service/wake_up.hpp>
+#include <understudy/detail/base/core/tools/thread_room.hpp>
+#include <understudy/detail/service/admin/event_log.hpp>
+#include <understudy/detail/service/admin/exit_code.hpp>
+#include <understudy/detail/service/process/any_node.hpp>
+#include <understudy/detail/service/process/service_manager.hpp>
+#include <understudy/detail/service/process/wake_up.hpp>
 
 #include <cstdlib>
 #include <functional>

@@ -4,14 +4,14 @@
 /// \file
 /// Connects the admin API to the asynchronous calls of a node.
 
-#include <understudy/admin/admin_service.hpp>
-#include <understudy/admin/give_up_vote.hpp>
-#include <understudy/admin/in_workers.hpp>
-#include <understudy/admin/leave_wish.hpp>
-#include <understudy/http/io_loop.hpp>
+#include <understudy/detail/runtime/recovery/backup.hpp>
+#include <understudy/detail/service/admin/admin_service.hpp>
+#include <understudy/detail/service/admin/give_up_vote.hpp>
+#include <understudy/detail/service/admin/in_workers.hpp>
+#include <understudy/detail/service/admin/leave_wish.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
+#include <understudy/detail/service/process/any_node.hpp>
 #include <understudy/node.hpp>
-#include <understudy/recovery/backup.hpp>
-#include <understudy/service/any_node.hpp>
 
 #include <algorithm>
 #include <atomic>

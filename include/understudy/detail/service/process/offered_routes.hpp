@@ -4,14 +4,14 @@
 /// \file
 /// Serves the requests of `admin_options::offers` on the second port, and their OpenAPI document.
 
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/http/http_routes.hpp>
-#include <understudy/http/openapi.hpp>
-#include <understudy/http/session_routes.hpp>
-#include <understudy/json/catalog.hpp>
-#include <understudy/json/schema.hpp>
-#include <understudy/service/call_decider.hpp>
-#include <understudy/service/json_calls.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/http/http_routes.hpp>
+#include <understudy/detail/service/http/openapi.hpp>
+#include <understudy/detail/service/http/session_routes.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/service/json/schema.hpp>
+#include <understudy/detail/service/process/call_decider.hpp>
+#include <understudy/detail/service/process/json_calls.hpp>
 
 #include <algorithm>
 #include <set>

@@ -4,16 +4,16 @@
 /// \file
 /// Orders the steps of a service's life: it loads its node, serves, drains and stops.
 
-#include <understudy/admin/load_state.hpp>
-#include <understudy/api/node_guests.hpp>
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/observe/metric_text.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
+#include <understudy/detail/runtime/observe/metric_text.hpp>
+#include <understudy/detail/service/admin/load_state.hpp>
+#include <understudy/detail/service/process/any_node.hpp>
+#include <understudy/detail/service/process/application_runner.hpp>
+#include <understudy/detail/service/process/described_kinds.hpp>
+#include <understudy/detail/service/process/main_thread.hpp>
+#include <understudy/detail/service/process/restore.hpp>
 #include <understudy/service/admin_port.hpp>
-#include <understudy/service/any_node.hpp>
-#include <understudy/service/application_runner.hpp>
-#include <understudy/service/described_kinds.hpp>
-#include <understudy/service/main_thread.hpp>
-#include <understudy/service/restore.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/status/readiness.hpp>
 

@@ -8,14 +8,14 @@
 /// The decision depends only on the directory. The backup may have been deleted since the first
 /// start, or replaced with a backup of the restored cluster.
 
-#include <understudy/admin/exit_code.hpp>
-#include <understudy/recovery/head_start.hpp>
-#include <understudy/recovery/remains.hpp>
-#include <understudy/recovery/remains_image.hpp>
+#include <understudy/detail/cluster/storage/file_names.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/retired_files.hpp>
+#include <understudy/detail/runtime/recovery/head_start.hpp>
+#include <understudy/detail/service/admin/exit_code.hpp>
 #include <understudy/service/service_options.hpp>
-#include <understudy/storage/file_names.hpp>
-#include <understudy/storage/posix_directory.hpp>
-#include <understudy/storage/retired_files.hpp>
+#include <understudy/storage/remains.hpp>
+#include <understudy/storage/remains_image.hpp>
 
 #include <filesystem>
 #include <string>

@@ -4,26 +4,26 @@
 /// \file
 /// Routes the requests of both ports to one node.
 
-#include <understudy/admin/admin_api.hpp>
-#include <understudy/admin/http_metrics.hpp>
-#include <understudy/admin/probes.hpp>
-#include <understudy/admin/process_metrics.hpp>
-#include <understudy/admin/status_json.hpp>
-#include <understudy/api/node_guests.hpp>
-#include <understudy/core/public_text.hpp>
-#include <understudy/http/event_stream.hpp>
-#include <understudy/http/http_routes.hpp>
-#include <understudy/http/http_server.hpp>
-#include <understudy/observe/metric_check.hpp>
-#include <understudy/observe/metric_text.hpp>
+#include <understudy/detail/base/core/public_text.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
+#include <understudy/detail/runtime/observe/metric_check.hpp>
+#include <understudy/detail/runtime/observe/metric_text.hpp>
+#include <understudy/detail/service/admin/admin_api.hpp>
+#include <understudy/detail/service/admin/http_metrics.hpp>
+#include <understudy/detail/service/admin/probes.hpp>
+#include <understudy/detail/service/admin/process_metrics.hpp>
+#include <understudy/detail/service/admin/status_json.hpp>
+#include <understudy/detail/service/http/event_stream.hpp>
+#include <understudy/detail/service/http/http_routes.hpp>
+#include <understudy/detail/service/http/http_server.hpp>
+#include <understudy/detail/service/process/any_node.hpp>
+#include <understudy/detail/service/process/data_routes.hpp>
+#include <understudy/detail/service/process/handler_table.hpp>
+#include <understudy/detail/service/process/node_admin.hpp>
+#include <understudy/detail/service/process/offered_routes.hpp>
 #include <understudy/page.hpp>
-#include <understudy/replica/thrown_by.hpp>
 #include <understudy/service/admin_options.hpp>
-#include <understudy/service/any_node.hpp>
-#include <understudy/service/data_routes.hpp>
-#include <understudy/service/handler_table.hpp>
-#include <understudy/service/node_admin.hpp>
-#include <understudy/service/offered_routes.hpp>
 #include <understudy/status/node_metrics.hpp>
 
 #include <atomic>

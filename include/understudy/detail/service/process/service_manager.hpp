@@ -7,9 +7,9 @@
 /// Each report is one datagram to the socket that NOTIFY_SOCKET names. sd_notify(3) allows programs
 /// to write it themselves, which saves the node a library. Without the variable nothing is sent.
 
-#include <understudy/core/descriptor.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <sys/socket.h>
 #include <sys/time.h>

@@ -5,13 +5,13 @@
 /// Sends the events of topics to an HTTP caller, as server-sent events.
 
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/fanout/feed/topic_feed.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/event_stream.hpp>
-#include <understudy/http/http_parameters.hpp>
-#include <understudy/http/json_bytes.hpp>
-#include <understudy/json/catalog.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/event_stream.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
+#include <understudy/detail/service/json/catalog.hpp>
+#include <understudy/detail/structures/topics/feed/topic_feed.hpp>
 
 #include <algorithm>
 #include <chrono>

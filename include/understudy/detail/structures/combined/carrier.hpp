@@ -5,9 +5,9 @@
 /// Lets a command of one member carry commands for the whole combined machine.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/carried_failure.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/core/carried_failure.hpp>
 #include <understudy/machine.hpp>
 
 #include <concepts>

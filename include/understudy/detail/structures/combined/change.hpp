@@ -8,9 +8,9 @@
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/structures/combined/combination.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/structures/combined/combination.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <tuple>
 #include <utility>

@@ -5,20 +5,20 @@
 /// Routes the encoded commands and queries of a combined machine to its members.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/core/causes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/structures/combined/carrier.hpp>
+#include <understudy/detail/structures/combined/command_group.hpp>
+#include <understudy/detail/structures/combined/requirements.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/structures/before_switch.hpp>
-#include <understudy/structures/combined/carrier.hpp>
-#include <understudy/structures/combined/command_group.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
-#include <understudy/structures/combined/requirements.hpp>
 #include <understudy/structures/combined/transaction.hpp>
 #include <understudy/structures/combined/version_table.hpp>
-#include <understudy/typed_machine.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <algorithm>
 #include <concepts>

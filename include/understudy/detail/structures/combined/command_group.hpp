@@ -8,8 +8,8 @@
 /// the log, inside another group, and by the releases without groups.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/detail/base/wire/members.hpp>
 #include <understudy/wire/codec.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -13,11 +13,11 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/structures/combined/combination.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/structures/combined/combination.hpp>
-#include <understudy/typed_machine.hpp>
-#include <understudy/wire/archive.hpp>
-#include <understudy/wire/members.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -6,8 +6,8 @@
 
 #include <understudy/core/machine_time.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/machine/machine_check.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/machine_check.hpp>
 #include <understudy/structures/combined/member_tag.hpp>
 #include <understudy/structures/combined/transaction.hpp>
 #include <understudy/structures/combined/version_table.hpp>

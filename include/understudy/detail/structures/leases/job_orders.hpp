@@ -5,10 +5,10 @@
 /// Sends the commands with which a `queue_client` claims jobs, and extends and ends their claims.
 
 #include <understudy/coordination/held_job.hpp>
-#include <understudy/coordination/lease_calls.hpp>
-#include <understudy/coordination/lease_handler.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/structures/leases/lease_calls.hpp>
+#include <understudy/detail/structures/leases/lease_handler.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/queue.hpp>
 

@@ -6,9 +6,9 @@
 
 #include <understudy/api/caller.hpp>
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/api/result_slot.hpp>
-#include <understudy/coordination/lease_handler.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
+#include <understudy/detail/structures/leases/lease_handler.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/lease_request.hpp>
 

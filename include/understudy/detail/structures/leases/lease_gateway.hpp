@@ -6,10 +6,10 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/api/receiver.hpp>
-#include <understudy/coordination/lease_calls.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
+#include <understudy/detail/structures/leases/lease_calls.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -5,9 +5,9 @@
 /// Connects the requests for locks and jobs with the keeper's thread, which runs them.
 
 #include <understudy/api/caller.hpp>
-#include <understudy/api/result_slot.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/structures/lease_request.hpp>
 
 #include <functional>
@@ -116,5 +116,5 @@ UNDERSTUDY_SEAM void call_application(std::function<void()> callback);
 } // namespace understudy::structures::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/coordination/lease_handler_engine.hpp>
+#include <understudy/detail/structures/leases/lease_handler.ipp>
 #endif

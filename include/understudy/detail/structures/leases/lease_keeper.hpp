@@ -8,11 +8,11 @@
 /// a detached actor, so that the actor system waits for its end.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/own_threads.hpp>
-#include <understudy/api/side_thread.hpp>
-#include <understudy/coordination/lease_clock.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/shared_for.hpp>
+#include <understudy/detail/base/core/tools/shared_for.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
+#include <understudy/detail/runtime/api/side_thread.hpp>
+#include <understudy/detail/structures/leases/lease_clock.hpp>
 
 #include <algorithm>
 #include <chrono>

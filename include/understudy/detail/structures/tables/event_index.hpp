@@ -8,10 +8,10 @@
 /// share one horizon. An erased topic is forgotten only when its newest event would have been
 /// dropped anyway. Otherwise an erasure would end the readers of all empty topics.
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/structures/rising_numbers.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/structures/tables/rising_numbers.hpp>
 #include <understudy/structures/topics/requests.hpp>
 
 #include <cstdint>
@@ -113,5 +113,5 @@ private:
 } // namespace understudy::structures::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/structures/compiled/event_index_engine.hpp>
+#include <understudy/detail/structures/tables/compiled/event_index.ipp>
 #endif

@@ -4,15 +4,15 @@
 /// \file
 /// Stores the keys of a map, of counters or of a rate limiter, with their deadlines and limits.
 
-#include <understudy/containers/cow_map.hpp>
+#include <understudy/core/cow_map.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/structures/tables/key_spelling.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/key_limits.hpp>
 #include <understudy/structures/key_range.hpp>
-#include <understudy/structures/key_spelling.hpp>
 
 #include <algorithm>
 #include <cstdint>

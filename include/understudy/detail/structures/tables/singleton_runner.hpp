@@ -12,7 +12,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/core/tools/backoff.hpp>
+#include <understudy/detail/base/core/tools/backoff.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/lease.hpp>
 

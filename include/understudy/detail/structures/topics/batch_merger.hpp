@@ -4,8 +4,8 @@
 /// \file
 /// Merges the next events of a subscriber's topics, in the order of their numbers.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/fanout/event_tail.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/structures/topics/event_tail.hpp>
 
 #include <algorithm>
 #include <cstddef>

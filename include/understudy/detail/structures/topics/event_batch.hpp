@@ -6,7 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/fanout/fetch_events.hpp>
+#include <understudy/detail/structures/topics/fetch_events.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -4,7 +4,7 @@
 /// \file
 /// Keeps the newest events of one topic, for the subscribers that are busy with an earlier batch.
 
-#include <understudy/fanout/event_batch.hpp>
+#include <understudy/detail/structures/topics/event_batch.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -14,12 +14,12 @@
 /// - A confirmed cursor never falls, and passes only the events that its subscriber has received.
 /// - A busy subscriber receives no batch, and holds no page.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/fanout/batch_merger.hpp>
-#include <understudy/fanout/event_batch.hpp>
-#include <understudy/fanout/event_tail.hpp>
-#include <understudy/following/log_follower.hpp>
-#include <understudy/wire/request.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/wire/request.hpp>
+#include <understudy/detail/structures/polling/log_follower.hpp>
+#include <understudy/detail/structures/topics/batch_merger.hpp>
+#include <understudy/detail/structures/topics/event_batch.hpp>
+#include <understudy/detail/structures/topics/event_tail.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,8 +4,8 @@
 /// \file
 /// Stores the configurations that a search has reached at one return, except dominated ones.
 
-#include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/checker/search_configuration.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/search_configuration.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,8 +4,8 @@
 /// \file
 /// Models texts under keys, with the operations get, put and append.
 
-#include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/checker/observed_texts.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/observed_texts.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -22,11 +22,11 @@
 /// - If the search stalls, it checks a few returns in isolation, starting from every state. If no
 ///   order explains those returns, no order explains the history.
 
-#include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/checker/operation_spans.hpp>
-#include <understudy/testing/checker/search_frontier.hpp>
-#include <understudy/testing/checker/search_limits.hpp>
-#include <understudy/testing/checker/search_moves.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/operation_spans.hpp>
+#include <understudy/detail/testing/checker/search_frontier.hpp>
+#include <understudy/detail/testing/checker/search_limits.hpp>
+#include <understudy/detail/testing/checker/search_moves.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -11,9 +11,9 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/common/random.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <algorithm>

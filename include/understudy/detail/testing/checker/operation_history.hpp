@@ -12,8 +12,8 @@
 /// explained. A failed operation had no effect. An operation with an unknown outcome stays open to
 /// the end. It took effect at any time after its call, or never.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 
 #include <cstddef>
 #include <cstdint>

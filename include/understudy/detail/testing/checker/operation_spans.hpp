@@ -4,8 +4,8 @@
 /// \file
 /// Arranges the operations of one history in the order in which a search visits them.
 
-#include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/checker/operation_history.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/operation_history.hpp>
 
 #include <algorithm>
 #include <cstddef>

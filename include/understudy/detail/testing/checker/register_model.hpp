@@ -4,7 +4,7 @@
 /// \file
 /// The model of a register with read, write and compare-and-set (cas).
 
-#include <understudy/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
 
 #include <algorithm>
 #include <compare>

@@ -4,7 +4,7 @@
 /// \file
 /// One position (configuration) in the search for a linearization.
 
-#include <understudy/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/testing/checker/configuration_pool.hpp>
+#include <understudy/detail/testing/checker/configuration_pool.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,9 +4,9 @@
 /// \file
 /// Generates the successors of a configuration in the search for a linearization.
 
-#include <understudy/testing/checker/model_rules.hpp>
-#include <understudy/testing/checker/operation_spans.hpp>
-#include <understudy/testing/checker/search_configuration.hpp>
+#include <understudy/detail/testing/checker/model_rules.hpp>
+#include <understudy/detail/testing/checker/operation_spans.hpp>
+#include <understudy/detail/testing/checker/search_configuration.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,8 +4,8 @@
 /// \file
 /// Schedules failures of disk calls.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 
 #include <array>
 #include <cstddef>

@@ -7,7 +7,7 @@
 /// A sweep copies an image for every point at which the power may fail. So copies share file blocks
 /// until they are written (copy-on-write). All copies must stay within one thread.
 
-#include <understudy/testing/disks/disk_operation.hpp>
+#include <understudy/detail/testing/disks/disk_operation.hpp>
 
 #include <algorithm>
 #include <array>

@@ -9,14 +9,14 @@
 /// return a crashed copy, for a sweep over many outcomes and points of one run. The same calls and
 /// choices always give the same disk.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/testing/disks/crash_choice.hpp>
-#include <understudy/testing/disks/disk_faults.hpp>
-#include <understudy/testing/disks/disk_image.hpp>
-#include <understudy/testing/disks/disk_operation.hpp>
-#include <understudy/testing/disks/disk_state.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/testing/disks/crash_choice.hpp>
+#include <understudy/detail/testing/disks/disk_faults.hpp>
+#include <understudy/detail/testing/disks/disk_image.hpp>
+#include <understudy/detail/testing/disks/disk_operation.hpp>
+#include <understudy/detail/testing/disks/disk_state.hpp>
 
 #include <algorithm>
 #include <cstddef>

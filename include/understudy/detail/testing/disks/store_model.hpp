@@ -8,12 +8,12 @@
 /// ballots. The model receives the same writes as the store. It records the state after each
 /// snapshot, truncation and entry, to recognize a recovered state.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/cluster/storage/memory_store.hpp>
 #include <understudy/storage/entry_record.hpp>
-#include <understudy/storage/memory_store.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -6,12 +6,12 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/entry.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/disks/store_model.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/testing/disks/store_model.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -6,14 +6,14 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/replica/unused_fields.hpp>
-#include <understudy/roster/structure_check.hpp>
-#include <understudy/storage/image_stream.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/replica/unused_fields.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
 #include <understudy/testing/compatibility.hpp>
-#include <understudy/testing/releases/hex.hpp>
-#include <understudy/testing/releases/kinds_comparison.hpp>
-#include <understudy/testing/releases/release_file.hpp>
+#include <understudy/detail/testing/releases/hex.hpp>
+#include <understudy/detail/testing/releases/kinds_comparison.hpp>
+#include <understudy/detail/testing/releases/release_file.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

@@ -4,12 +4,12 @@
 /// \file
 /// Finds the fields that `serialize` leaves out, in all types of a state machine or a kind.
 
-#include <understudy/core/service_name.hpp>
 #include <understudy/core/type_list.hpp>
-#include <understudy/machine_code.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/base/wire/describe.hpp>
+#include <understudy/detail/testing/releases/for_each_request.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/testing/releases/for_each_request.hpp>
-#include <understudy/wire/describe.hpp>
 
 #include <set>
 #include <string>

@@ -7,15 +7,15 @@
 /// Kinds count their own versions. So a key names that version, as in `kinds 2: state of cart`,
 /// and its line may be in any file. Samples and choices are equal in all versions.
 
-#include <understudy/core/service_name.hpp>
+#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/wire/description.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
+#include <understudy/detail/named/mailboxes/kind_types.hpp>
+#include <understudy/detail/testing/releases/for_each_request.hpp>
+#include <understudy/detail/testing/releases/hex.hpp>
+#include <understudy/detail/testing/releases/layout.hpp>
+#include <understudy/detail/testing/releases/release_file.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/structures/mailboxes/kind_types.hpp>
-#include <understudy/testing/releases/for_each_request.hpp>
-#include <understudy/testing/releases/hex.hpp>
-#include <understudy/testing/releases/layout.hpp>
-#include <understudy/testing/releases/release_file.hpp>
-#include <understudy/wire/description.hpp>
-#include <understudy/wire/layout.hpp>
 
 #include <algorithm>
 #include <concepts>

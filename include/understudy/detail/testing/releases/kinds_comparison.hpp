@@ -5,8 +5,8 @@
 /// Compares the kinds of a build, and the positions of its fields, with their lines in the files of
 /// all releases.
 
-#include <understudy/testing/releases/kind_lines.hpp>
-#include <understudy/testing/releases/release_file.hpp>
+#include <understudy/detail/testing/releases/kind_lines.hpp>
+#include <understudy/detail/testing/releases/release_file.hpp>
 
 #include <charconv>
 #include <cstdint>

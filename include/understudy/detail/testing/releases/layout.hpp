@@ -8,8 +8,8 @@
 /// layouts carry their rank in the declaration, so that a swap in `serialize` changes the text. An
 /// added field carries its version and its initial value.
 
-#include <understudy/testing/releases/hex.hpp>
-#include <understudy/wire/describe.hpp>
+#include <understudy/detail/base/wire/describe.hpp>
+#include <understudy/detail/testing/releases/hex.hpp>
 
 #include <cstddef>
 #include <optional>

@@ -54,14 +54,14 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/scripts/script_conditions.hpp>
-#include <understudy/testing/scripts/script_network.hpp>
-#include <understudy/testing/scripts/script_numbers.hpp>
-#include <understudy/testing/scripts/script_options.hpp>
-#include <understudy/testing/scripts/script_state.hpp>
-#include <understudy/testing/scripts/script_words.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/scripts/script_conditions.hpp>
+#include <understudy/detail/testing/scripts/script_network.hpp>
+#include <understudy/detail/testing/scripts/script_numbers.hpp>
+#include <understudy/detail/testing/scripts/script_options.hpp>
+#include <understudy/detail/testing/scripts/script_state.hpp>
+#include <understudy/detail/testing/scripts/script_words.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <algorithm>
 #include <chrono>

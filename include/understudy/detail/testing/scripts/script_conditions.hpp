@@ -7,13 +7,13 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/testing/scripts/script_numbers.hpp>
-#include <understudy/testing/scripts/script_state.hpp>
-#include <understudy/testing/scripts/script_words.hpp>
-#include <understudy/testing/simulator/observation.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/testing/scripts/script_numbers.hpp>
+#include <understudy/detail/testing/scripts/script_state.hpp>
+#include <understudy/detail/testing/scripts/script_words.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -7,11 +7,11 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/testing/scripts/script_rules.hpp>
-#include <understudy/testing/scripts/script_state.hpp>
-#include <understudy/testing/scripts/script_words.hpp>
-#include <understudy/testing/simulator/message_text.hpp>
-#include <understudy/testing/simulator/network.hpp>
+#include <understudy/detail/testing/scripts/script_rules.hpp>
+#include <understudy/detail/testing/scripts/script_state.hpp>
+#include <understudy/detail/testing/scripts/script_words.hpp>
+#include <understudy/detail/testing/simulator/message_text.hpp>
+#include <understudy/detail/testing/simulator/network.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,13 +4,13 @@
 /// \file
 /// Numbers in scripts: `a.term + 1`, `elections`, and names from `remember` and `count`.
 
-#include <understudy/listener/puller.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/raft/core.hpp>
-#include <understudy/testing/scripts/script_state.hpp>
-#include <understudy/testing/scripts/script_words.hpp>
-#include <understudy/testing/simulator/node_counters.hpp>
-#include <understudy/testing/simulator/seen_counters.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/testing/scripts/script_state.hpp>
+#include <understudy/detail/testing/scripts/script_words.hpp>
+#include <understudy/detail/testing/simulator/node_counters.hpp>
+#include <understudy/detail/testing/simulator/seen_counters.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,15 +5,15 @@
 /// Options of a script, such as `max_voters=3 evict_after=2s drop=0.1`.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/nearest_name.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/forwarding/options.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/raft/options.hpp>
+#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/testing/scripts/script.hpp>
+#include <understudy/detail/testing/scripts/script_words.hpp>
+#include <understudy/detail/testing/simulator/simulated_node.hpp>
+#include <understudy/options/core_options.hpp>
+#include <understudy/options/forwarder_options.hpp>
+#include <understudy/options/monitor_options.hpp>
 #include <understudy/roster/settings.hpp>
-#include <understudy/testing/scripts/script.hpp>
-#include <understudy/testing/scripts/script_words.hpp>
-#include <understudy/testing/simulator/simulated_node.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
 
 #include <algorithm>

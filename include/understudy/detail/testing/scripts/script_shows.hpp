@@ -5,13 +5,13 @@
 /// Results that `show` can print in scripts: one line for each node, member, change or message.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/membership/journal.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/testing/scripts/script_state.hpp>
-#include <understudy/testing/scripts/script_words.hpp>
-#include <understudy/testing/simulator/observation.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/engine/membership_monitor/journal.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/testing/scripts/script_state.hpp>
+#include <understudy/detail/testing/scripts/script_words.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -5,14 +5,14 @@
 /// Holds the cluster on which a script is played, and the names that the script defines.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
-#include <understudy/testing/scripts/script.hpp>
-#include <understudy/testing/scripts/script_options.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/network.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/testing/scripts/script.hpp>
+#include <understudy/detail/testing/scripts/script_options.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/network.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <cstdint>
 #include <map>

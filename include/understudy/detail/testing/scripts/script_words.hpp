@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/time.hpp>
-#include <understudy/testing/scripts/script.hpp>
+#include <understudy/detail/testing/scripts/script.hpp>
 
 #include <algorithm>
 #include <array>

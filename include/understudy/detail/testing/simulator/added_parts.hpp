@@ -4,7 +4,7 @@
 /// \file
 /// All added parts of a simulated node, as one component of its host.
 
-#include <understudy/parts/added_part.hpp>
+#include <understudy/detail/runtime/parts/added_part.hpp>
 
 #include <utility>
 #include <vector>

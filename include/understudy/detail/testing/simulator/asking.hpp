@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/testing/simulator/call_book.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/testing/simulator/call_book.hpp>
 
 #include <cstddef>
 #include <optional>

@@ -4,7 +4,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
 
 #include <cstddef>
 #include <functional>

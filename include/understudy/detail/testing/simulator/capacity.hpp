@@ -5,10 +5,10 @@
 /// Makes messages, writes and requests take time by their size, so that repeated work has a price.
 
 #include <understudy/core/notices.hpp>
-#include <understudy/protocol/connection_options.hpp>
-#include <understudy/protocol/message_codec.hpp>
-#include <understudy/protocol/send_queue.hpp>
-#include <understudy/testing/simulator/pace.hpp>
+#include <understudy/detail/cluster/protocol/connection_options.hpp>
+#include <understudy/detail/cluster/protocol/message_codec.hpp>
+#include <understudy/detail/cluster/protocol/send_queue.hpp>
+#include <understudy/detail/testing/simulator/pace.hpp>
 
 #include <algorithm>
 #include <chrono>

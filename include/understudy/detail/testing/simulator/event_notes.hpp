@@ -3,9 +3,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/node_counters.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/node_counters.hpp>
+#include <understudy/status/events.hpp>
 
 #include <map>
 #include <string>

@@ -2,16 +2,16 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/storage/file_header.hpp>
-#include <understudy/storage/segmented_log.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/disks/crash_choice.hpp>
-#include <understudy/testing/disks/faulty_disk.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/cluster/storage/file_header.hpp>
+#include <understudy/detail/cluster/storage/segmented_log.hpp>
+#include <understudy/detail/testing/disks/crash_choice.hpp>
+#include <understudy/detail/testing/disks/faulty_disk.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/node_disk.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/testing/faulty_directory.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/node_disk.hpp>
-#include <understudy/testing/simulator/observation.hpp>
 
 #include <cstddef>
 #include <cstdint>

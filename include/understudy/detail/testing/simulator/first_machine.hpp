@@ -3,8 +3,8 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <functional>
 #include <memory>

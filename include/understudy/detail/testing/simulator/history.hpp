@@ -9,9 +9,9 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

@@ -5,16 +5,16 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/backup_id.hpp>
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/membership/start_plan.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/file_disk.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/node_counters.hpp>
-#include <understudy/testing/simulator/node_disk.hpp>
-#include <understudy/testing/simulator/simulated_disk.hpp>
+#include <understudy/detail/base/core/log/backup_id.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/start_plan.hpp>
+#include <understudy/detail/testing/simulator/file_disk.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/node_counters.hpp>
+#include <understudy/detail/testing/simulator/node_disk.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_disk.hpp>
 
 #include <cstdint>
 #include <memory>

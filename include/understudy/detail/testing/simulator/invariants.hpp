@@ -9,17 +9,17 @@
 /// node, never the conclusions that the node draws from them.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/testing/simulator/eviction_book.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/log_mirror.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/node_record.hpp>
-#include <understudy/testing/simulator/node_rules.hpp>
-#include <understudy/testing/simulator/observation.hpp>
-#include <understudy/testing/simulator/peer_rules.hpp>
-#include <understudy/testing/simulator/seen_counters.hpp>
-#include <understudy/testing/simulator/size_rules.hpp>
-#include <understudy/testing/simulator/vote_ledger.hpp>
+#include <understudy/detail/testing/simulator/eviction_book.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/log_mirror.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/node_record.hpp>
+#include <understudy/detail/testing/simulator/node_rules.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/peer_rules.hpp>
+#include <understudy/detail/testing/simulator/seen_counters.hpp>
+#include <understudy/detail/testing/simulator/size_rules.hpp>
+#include <understudy/detail/testing/simulator/vote_ledger.hpp>
 
 #include <algorithm>
 #include <cstddef>

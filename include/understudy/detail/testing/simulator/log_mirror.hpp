@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/observation.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
 
 #include <algorithm>
 #include <cstddef>

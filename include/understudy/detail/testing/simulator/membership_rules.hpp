@@ -9,7 +9,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/testing/simulator/eviction_book.hpp>
+#include <understudy/detail/testing/simulator/eviction_book.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <cstdint>
 #include <map>

@@ -11,7 +11,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -6,11 +6,11 @@
 /// unsynced data may survive in part.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/storage/log_store.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/observation.hpp>
 
 #include <memory>
 #include <utility>

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/log_mirror.hpp>
-#include <understudy/testing/simulator/node_rules.hpp>
-#include <understudy/testing/simulator/observation.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/log_mirror.hpp>
+#include <understudy/detail/testing/simulator/node_rules.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
 
 #include <algorithm>
 #include <cstdint>

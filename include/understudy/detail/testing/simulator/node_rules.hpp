@@ -5,9 +5,9 @@
 /// Checks the rules that need only one node's current and previous state, and the committed log.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/log_mirror.hpp>
-#include <understudy/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/log_mirror.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -7,13 +7,13 @@
 /// The view is rebuilt after every event, so it borrows all data from the node.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/raft/options.hpp>
-#include <understudy/raft/progress.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/engine/raft_core/progress.hpp>
+#include <understudy/options/core_options.hpp>
 
 #include <algorithm>
 #include <array>

@@ -5,13 +5,13 @@
 /// Writes the logs that a cluster of an earlier release has left, and checks how they are opened.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <algorithm>
 #include <chrono>

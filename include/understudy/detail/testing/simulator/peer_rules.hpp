@@ -6,11 +6,11 @@
 /// and the data in flight is limited (I15).
 
 #include <understudy/core/ids.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/node_record.hpp>
-#include <understudy/testing/simulator/observation.hpp>
-#include <understudy/testing/simulator/seen_counters.hpp>
-#include <understudy/testing/simulator/size_rules.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/node_record.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/seen_counters.hpp>
+#include <understudy/detail/testing/simulator/size_rules.hpp>
 
 #include <map>
 #include <string>

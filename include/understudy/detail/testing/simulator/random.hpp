@@ -8,8 +8,8 @@
 /// draw in one part leaves the other parts unchanged. A failing run thus stays similar during
 /// debugging.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 
 #include <concepts>
 #include <cstdint>

@@ -14,12 +14,12 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/core/snapshot.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/replica/thrown_by.hpp>
-#include <understudy/storage/image_stream.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/wire/archive.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
+#include <understudy/detail/cluster/storage/image_stream.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
 
 #include <bit>
 #include <cstddef>

@@ -5,8 +5,8 @@
 /// Determines which nodes a cluster can lose, and whether it is at rest after all faults (L1, L2,
 /// L4).
 
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,7 +4,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,22 +4,22 @@
 /// \file
 /// The cluster behind a `simulation`, for state machines of every type.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/testing/simulator/asking.hpp>
-#include <understudy/testing/simulator/event_notes.hpp>
-#include <understudy/testing/simulator/incarnation.hpp>
-#include <understudy/testing/simulator/invariants.hpp>
-#include <understudy/testing/simulator/name_book.hpp>
-#include <understudy/testing/simulator/node_counters.hpp>
-#include <understudy/testing/simulator/ordering.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/testing/simulator/asking.hpp>
+#include <understudy/detail/testing/simulator/event_notes.hpp>
+#include <understudy/detail/testing/simulator/incarnation.hpp>
+#include <understudy/detail/testing/simulator/invariants.hpp>
+#include <understudy/detail/testing/simulator/name_book.hpp>
+#include <understudy/detail/testing/simulator/node_counters.hpp>
+#include <understudy/detail/testing/simulator/ordering.hpp>
+#include <understudy/detail/testing/simulator/simulated_node.hpp>
+#include <understudy/detail/testing/simulator/world.hpp>
+#include <understudy/status/events.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>
-#include <understudy/testing/simulator/simulated_node.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
-#include <understudy/testing/simulator/world.hpp>
 
 #include <algorithm>
 #include <cstddef>

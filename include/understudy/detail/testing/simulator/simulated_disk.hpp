@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/detail/cluster/storage/memory_store.hpp>
+#include <understudy/detail/testing/simulator/node_disk.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/storage/log_store.hpp>
-#include <understudy/storage/memory_store.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/node_disk.hpp>
 
 #include <algorithm>
 #include <cstddef>

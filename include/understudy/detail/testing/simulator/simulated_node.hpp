@@ -4,27 +4,27 @@
 /// \file
 /// Builds simulated nodes and clients from the same components that run in actors.
 
-#include <understudy/core/ensemble.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/forwarding/client.hpp>
-#include <understudy/forwarding/forwarder.hpp>
-#include <understudy/listener/puller.hpp>
-#include <understudy/membership/monitor.hpp>
-#include <understudy/parts/part_checks.hpp>
-#include <understudy/parts/with_part.hpp>
-#include <understudy/raft/core.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/storage/log_writer.hpp>
-#include <understudy/storage/snapshot_writer.hpp>
-#include <understudy/storage/store_reader.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/added_parts.hpp>
-#include <understudy/testing/simulator/incarnation.hpp>
-#include <understudy/testing/simulator/node_disk.hpp>
-#include <understudy/testing/simulator/observation.hpp>
+#include <understudy/detail/base/core/ensemble.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/storage/log_writer.hpp>
+#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
+#include <understudy/detail/cluster/storage/store_reader.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/engine/request_forwarder/client.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
+#include <understudy/detail/runtime/parts/part_checks.hpp>
+#include <understudy/detail/runtime/parts/with_part.hpp>
+#include <understudy/detail/testing/simulator/added_parts.hpp>
+#include <understudy/detail/testing/simulator/incarnation.hpp>
+#include <understudy/detail/testing/simulator/node_disk.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/with_lobby.hpp>
 #include <understudy/testing/simulator/place_of.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
-#include <understudy/testing/simulator/with_lobby.hpp>
 
 #include <algorithm>
 #include <array>

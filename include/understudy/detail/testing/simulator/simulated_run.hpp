@@ -7,9 +7,9 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/core/seam.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/simulator/network.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/testing/simulator/network.hpp>
 #include <understudy/testing/simulator/place_of.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
@@ -154,5 +154,5 @@ private:
 } // namespace understudy::testing
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/testing/simulator/simulated_run_engine.hpp>
+#include <understudy/detail/testing/simulator/simulated_run.ipp>
 #endif

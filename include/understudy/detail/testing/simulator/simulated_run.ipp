@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/raft/core.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/testing/simulator/rehearsal.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
-#include <understudy/testing/simulator/simulated_run.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/testing/simulator/rehearsal.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/simulated_run.hpp>
 
 #include <cstdio>
 #include <functional>

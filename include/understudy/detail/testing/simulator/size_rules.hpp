@@ -9,11 +9,11 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/simulator/log_mirror.hpp>
-#include <understudy/testing/simulator/node_record.hpp>
-#include <understudy/testing/simulator/observation.hpp>
-#include <understudy/testing/simulator/seen_counters.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/simulator/log_mirror.hpp>
+#include <understudy/detail/testing/simulator/node_record.hpp>
+#include <understudy/detail/testing/simulator/observation.hpp>
+#include <understudy/detail/testing/simulator/seen_counters.hpp>
 
 #include <algorithm>
 #include <cstddef>

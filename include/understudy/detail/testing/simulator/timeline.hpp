@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 
 #include <algorithm>
 #include <cstddef>

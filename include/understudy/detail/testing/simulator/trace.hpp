@@ -9,8 +9,8 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/message_text.hpp>
+#include <understudy/detail/testing/simulator/message_text.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 
 #include <algorithm>
 #include <chrono>

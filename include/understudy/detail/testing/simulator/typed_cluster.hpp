@@ -2,13 +2,13 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/testing/simulator/first_machine.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/typed_calls.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/testing/simulator/first_machine.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
-#include <understudy/testing/simulator/typed_calls.hpp>
-#include <understudy/typed_machine.hpp>
 
 #include <cstdint>
 #include <utility>

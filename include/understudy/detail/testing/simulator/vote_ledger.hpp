@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/testing/simulator/history.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
 
 #include <algorithm>
 #include <cstddef>

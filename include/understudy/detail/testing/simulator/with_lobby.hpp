@@ -5,8 +5,8 @@
 /// Puts a `call_lobby` in front of a simulated forwarder or client, as their actor does.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/forwarding/call_lobby.hpp>
-#include <understudy/parts/part_ticket.hpp>
+#include <understudy/detail/engine/request_forwarder/call_lobby.hpp>
+#include <understudy/detail/runtime/parts/part_ticket.hpp>
 
 #include <cstddef>
 #include <functional>

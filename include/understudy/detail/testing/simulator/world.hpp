@@ -7,15 +7,15 @@
 /// Every event is on the timeline and every draw comes from one seed, so a run can be repeated bit
 /// for bit. The components are the real ones. Only their environment is simulated.
 
-#include <understudy/core/assert.hpp>
-#include <understudy/core/ensemble.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/capacity.hpp>
-#include <understudy/testing/simulator/network.hpp>
-#include <understudy/testing/simulator/pace.hpp>
-#include <understudy/testing/simulator/timeline.hpp>
-#include <understudy/testing/simulator/trace.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/ensemble.hpp>
+#include <understudy/detail/testing/simulator/capacity.hpp>
+#include <understudy/detail/testing/simulator/network.hpp>
+#include <understudy/detail/testing/simulator/pace.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/timeline.hpp>
+#include <understudy/detail/testing/simulator/trace.hpp>
 
 #include <algorithm>
 #include <cstddef>

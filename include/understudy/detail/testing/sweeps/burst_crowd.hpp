@@ -4,9 +4,9 @@
 /// \file
 /// Plays the callers that cause an overload, and counts their results.
 
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/burst_plan.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/burst_plan.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -4,7 +4,7 @@
 /// \file
 /// Describes an overload of three durable voters and their listeners, and draws one from a seed.
 
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
 
 #include <array>

@@ -6,9 +6,9 @@
 ///
 /// One session has oversized commands, commands that expire, and a query that waits for an entry.
 
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/runtime/status/status_board.hpp>
 #include <understudy/parts/node_part.hpp>
-#include <understudy/status/status_board.hpp>
 
 #include <cstdint>
 #include <functional>

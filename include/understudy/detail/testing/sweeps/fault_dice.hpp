@@ -3,8 +3,8 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 
 #include <chrono>
 #include <cstdint>

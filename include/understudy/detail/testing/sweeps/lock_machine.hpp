@@ -5,9 +5,9 @@
 /// A `tally` with locks, in three builds. It has deadlines, `end_session`, a query with `read_at`
 /// and added fields.
 
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/change_book.hpp>
 #include <understudy/machine.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/change_book.hpp>
 
 #include <chrono>
 #include <cstdint>

@@ -6,9 +6,9 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/simulator/history.hpp>
-#include <understudy/testing/sweeps/change_book.hpp>
-#include <understudy/testing/sweeps/lock_counters.hpp>
+#include <understudy/detail/testing/simulator/history.hpp>
+#include <understudy/detail/testing/sweeps/change_book.hpp>
+#include <understudy/detail/testing/sweeps/lock_counters.hpp>
 
 #include <cstdint>
 #include <map>

@@ -7,10 +7,10 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,8 +5,8 @@
 /// Shrinks a failing run to fewer faults, fewer nodes and less time, as long as it still fails.
 
 #include <understudy/core/time.hpp>
-#include <understudy/testing/sweeps/fault_kinds.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/testing/sweeps/fault_kinds.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
 
 #include <algorithm>
 #include <chrono>

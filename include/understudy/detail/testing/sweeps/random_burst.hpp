@@ -4,10 +4,10 @@
 /// \file
 /// Overloads a healthy cluster, and checks the rules F1 to F6.
 
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/burst_crowd.hpp>
-#include <understudy/testing/sweeps/burst_plan.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/burst_crowd.hpp>
+#include <understudy/detail/testing/sweeps/burst_plan.hpp>
 
 #include <algorithm>
 #include <chrono>

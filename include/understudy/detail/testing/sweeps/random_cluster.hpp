@@ -3,13 +3,13 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
-#include <understudy/testing/simulator/typed_calls.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/change_book.hpp>
-#include <understudy/testing/sweeps/lock_machine.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/typed_calls.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/change_book.hpp>
+#include <understudy/detail/testing/sweeps/lock_machine.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -5,11 +5,11 @@
 /// A run in which a `scheduler` replaces, shrinks and restarts a cluster in a random order, with
 /// zones, pins, crashes, pauses and short grace periods. It checks the rules L13 to L16.
 
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/sweeps/scheduler.hpp>
-#include <understudy/testing/sweeps/strength.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/sweeps/scheduler.hpp>
+#include <understudy/detail/testing/sweeps/strength.hpp>
 
 #include <algorithm>
 #include <chrono>

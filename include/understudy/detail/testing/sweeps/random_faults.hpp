@@ -6,21 +6,21 @@
 /// some time.
 
 #include <understudy/core/time.hpp>
-#include <understudy/parts/part_checks.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/old_cluster.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/fault_dice.hpp>
-#include <understudy/testing/sweeps/fault_kinds.hpp>
-#include <understudy/testing/sweeps/intervention_counters.hpp>
-#include <understudy/testing/sweeps/random_cluster.hpp>
-#include <understudy/testing/sweeps/random_founding.hpp>
-#include <understudy/testing/sweeps/random_links.hpp>
-#include <understudy/testing/sweeps/random_operator.hpp>
-#include <understudy/testing/sweeps/random_updates.hpp>
-#include <understudy/testing/sweeps/random_zones.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/runtime/parts/part_checks.hpp>
+#include <understudy/detail/testing/simulator/old_cluster.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/fault_dice.hpp>
+#include <understudy/detail/testing/sweeps/fault_kinds.hpp>
+#include <understudy/detail/testing/sweeps/intervention_counters.hpp>
+#include <understudy/detail/testing/sweeps/random_cluster.hpp>
+#include <understudy/detail/testing/sweeps/random_founding.hpp>
+#include <understudy/detail/testing/sweeps/random_links.hpp>
+#include <understudy/detail/testing/sweeps/random_operator.hpp>
+#include <understudy/detail/testing/sweeps/random_updates.hpp>
+#include <understudy/detail/testing/sweeps/random_zones.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
 
 #include <algorithm>
 #include <chrono>

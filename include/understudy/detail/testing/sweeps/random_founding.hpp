@@ -5,8 +5,8 @@
 /// Begins a random run with nodes that found their cluster together, under faults.
 
 #include <understudy/core/time.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 
 #include <chrono>
 #include <cstddef>

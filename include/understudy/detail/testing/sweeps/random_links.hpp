@@ -7,11 +7,11 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
-#include <understudy/testing/sweeps/fault_dice.hpp>
-#include <understudy/testing/sweeps/fault_kinds.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/sweeps/fault_dice.hpp>
+#include <understudy/detail/testing/sweeps/fault_kinds.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
 
 #include <cstdint>
 #include <utility>

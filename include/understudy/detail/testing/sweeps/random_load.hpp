@@ -6,15 +6,15 @@
 /// level, and records the replies. All callers also share one counter, whose history must be
 /// linearizable.
 
-#include <understudy/testing/checker/machine_model.hpp>
-#include <understudy/testing/checker/operation_history.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/testing/checker/machine_model.hpp>
+#include <understudy/detail/testing/checker/operation_history.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/call_trial.hpp>
+#include <understudy/detail/testing/sweeps/random_cluster.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/testing/sweeps/run_summary.hpp>
 #include <understudy/testing/linearizability.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/call_trial.hpp>
-#include <understudy/testing/sweeps/random_cluster.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
-#include <understudy/testing/sweeps/run_summary.hpp>
 
 #include <algorithm>
 #include <chrono>

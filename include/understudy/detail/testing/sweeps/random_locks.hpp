@@ -4,13 +4,13 @@
 /// \file
 /// The caller that takes locks in a random run, reads the time and closes sessions.
 
-#include <understudy/core/protocol_version.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/sweeps/lock_counters.hpp>
-#include <understudy/testing/sweeps/lock_machine.hpp>
-#include <understudy/testing/sweeps/lock_rules.hpp>
-#include <understudy/testing/sweeps/random_cluster.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/sweeps/lock_counters.hpp>
+#include <understudy/detail/testing/sweeps/lock_machine.hpp>
+#include <understudy/detail/testing/sweeps/lock_rules.hpp>
+#include <understudy/detail/testing/sweeps/random_cluster.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -4,9 +4,9 @@
 /// \file
 /// Simulates an operator who sends admin requests at the worst times.
 
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 
 #include <algorithm>
 #include <functional>

@@ -5,17 +5,17 @@
 /// Destroys the cluster of a random run, and founds a new one with its data (I19). The data comes
 /// from the survivors or from a backup.
 
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/membership/recovery_plan.hpp>
-#include <understudy/recovery/backup.hpp>
-#include <understudy/recovery/core_remains.hpp>
-#include <understudy/recovery/refounding.hpp>
-#include <understudy/recovery/remains_image.hpp>
-#include <understudy/recovery/replay.hpp>
-#include <understudy/recovery/survivors.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/sweeps/random_cluster.hpp>
-#include <understudy/testing/sweeps/recovery_counters.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/recovery_plan.hpp>
+#include <understudy/detail/runtime/recovery/backup.hpp>
+#include <understudy/detail/runtime/recovery/core_remains.hpp>
+#include <understudy/detail/runtime/recovery/refounding.hpp>
+#include <understudy/detail/runtime/recovery/replay.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/sweeps/random_cluster.hpp>
+#include <understudy/detail/testing/sweeps/recovery_counters.hpp>
+#include <understudy/storage/remains_image.hpp>
+#include <understudy/storage/survivors.hpp>
 
 #include <algorithm>
 #include <chrono>

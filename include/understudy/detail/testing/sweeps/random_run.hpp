@@ -6,29 +6,29 @@
 /// Checks that the cluster converges, serves requests, and has applied each acknowledged command
 /// exactly once.
 
-#include <understudy/membership/alone.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/simulated_run.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/call_trial.hpp>
-#include <understudy/testing/sweeps/operator_trials.hpp>
-#include <understudy/testing/sweeps/random_burst.hpp>
-#include <understudy/testing/sweeps/random_cluster.hpp>
-#include <understudy/testing/sweeps/random_faults.hpp>
-#include <understudy/testing/sweeps/random_load.hpp>
-#include <understudy/testing/sweeps/random_locks.hpp>
-#include <understudy/testing/sweeps/random_recovery.hpp>
-#include <understudy/testing/sweeps/random_slow_disks.hpp>
-#include <understudy/testing/sweeps/random_storm.hpp>
-#include <understudy/testing/sweeps/random_trials.hpp>
-#include <understudy/testing/sweeps/random_upset.hpp>
-#include <understudy/testing/sweeps/random_watchers.hpp>
-#include <understudy/testing/sweeps/random_zones.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
-#include <understudy/testing/sweeps/run_summary.hpp>
-#include <understudy/testing/sweeps/source_trial.hpp>
-#include <understudy/testing/wired/troubles.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/alone.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/simulated_run.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/call_trial.hpp>
+#include <understudy/detail/testing/sweeps/operator_trials.hpp>
+#include <understudy/detail/testing/sweeps/random_burst.hpp>
+#include <understudy/detail/testing/sweeps/random_cluster.hpp>
+#include <understudy/detail/testing/sweeps/random_faults.hpp>
+#include <understudy/detail/testing/sweeps/random_load.hpp>
+#include <understudy/detail/testing/sweeps/random_locks.hpp>
+#include <understudy/detail/testing/sweeps/random_recovery.hpp>
+#include <understudy/detail/testing/sweeps/random_slow_disks.hpp>
+#include <understudy/detail/testing/sweeps/random_storm.hpp>
+#include <understudy/detail/testing/sweeps/random_trials.hpp>
+#include <understudy/detail/testing/sweeps/random_upset.hpp>
+#include <understudy/detail/testing/sweeps/random_watchers.hpp>
+#include <understudy/detail/testing/sweeps/random_zones.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/testing/sweeps/run_summary.hpp>
+#include <understudy/detail/testing/sweeps/source_trial.hpp>
+#include <understudy/detail/testing/wired/troubles.hpp>
 
 #include <algorithm>
 #include <chrono>

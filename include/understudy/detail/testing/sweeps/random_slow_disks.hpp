@@ -5,9 +5,9 @@
 /// Slows down the disks of any set of durable nodes, kills the leader, and heals the disks. Checks
 /// the rules L17 to L19.
 
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,10 +5,10 @@
 /// Lets nodes crash, pause, stall and lose links during an overload, and checks the results of all
 /// calls (I7, I8, I25). The calls come from threads, actors, reservations, leases and HTTP.
 
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/burst_plan.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/burst_plan.hpp>
 
 #include <atomic>
 #include <chrono>

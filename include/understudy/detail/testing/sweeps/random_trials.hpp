@@ -7,12 +7,12 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/seats/stand_ins.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
-#include <understudy/testing/simulator/rest.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
-#include <understudy/testing/sweeps/trial_counters.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/stand_ins.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/rest.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/sweeps/trial_counters.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,12 +7,12 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/core/log/recovered_state.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/replica/replica.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 
 #include <algorithm>
 #include <cstdint>

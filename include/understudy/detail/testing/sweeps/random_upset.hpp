@@ -4,7 +4,7 @@
 /// \file
 /// Disturbs a load that the cluster can carry, and checks that the disturbance passes (F7).
 
-#include <understudy/testing/sweeps/random_burst.hpp>
+#include <understudy/detail/testing/sweeps/random_burst.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -5,12 +5,12 @@
 /// The watchers of a random run with locks. One has a client, and one asks any node each time.
 
 #include <understudy/change.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/sweeps/change_book.hpp>
-#include <understudy/testing/sweeps/lock_counters.hpp>
-#include <understudy/testing/sweeps/lock_machine.hpp>
-#include <understudy/testing/sweeps/random_cluster.hpp>
-#include <understudy/wire/watch.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/sweeps/change_book.hpp>
+#include <understudy/detail/testing/sweeps/lock_counters.hpp>
+#include <understudy/detail/testing/sweeps/lock_machine.hpp>
+#include <understudy/detail/testing/sweeps/random_cluster.hpp>
 
 #include <algorithm>
 #include <array>

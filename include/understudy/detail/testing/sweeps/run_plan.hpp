@@ -8,12 +8,12 @@
 /// window of one, a run hits corner cases all the time.
 
 #include <understudy/core/time.hpp>
-#include <understudy/testing/common/random.hpp>
+#include <understudy/detail/runtime/timing/profiles.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/sweeps/fault_kinds.hpp>
+#include <understudy/detail/testing/sweeps/run_guest.hpp>
 #include <understudy/testing/simulator/place_of.hpp>
 #include <understudy/testing/simulator/simulation_options.hpp>
-#include <understudy/testing/sweeps/fault_kinds.hpp>
-#include <understudy/testing/sweeps/run_guest.hpp>
-#include <understudy/timing/profiles.hpp>
 
 #include <algorithm>
 #include <array>

@@ -2,16 +2,16 @@
 #pragma once
 
 #include <understudy/core/time.hpp>
-#include <understudy/testing/simulator/network.hpp>
-#include <understudy/testing/simulator/node_counters.hpp>
-#include <understudy/testing/simulator/ordering.hpp>
-#include <understudy/testing/simulator/seen_counters.hpp>
-#include <understudy/testing/sweeps/fault_kinds.hpp>
-#include <understudy/testing/sweeps/intervention_counters.hpp>
-#include <understudy/testing/sweeps/lock_counters.hpp>
-#include <understudy/testing/sweeps/recovery_counters.hpp>
-#include <understudy/testing/sweeps/trial_counters.hpp>
-#include <understudy/testing/wired/copy_counters.hpp>
+#include <understudy/detail/testing/simulator/network.hpp>
+#include <understudy/detail/testing/simulator/node_counters.hpp>
+#include <understudy/detail/testing/simulator/ordering.hpp>
+#include <understudy/detail/testing/simulator/seen_counters.hpp>
+#include <understudy/detail/testing/sweeps/fault_kinds.hpp>
+#include <understudy/detail/testing/sweeps/intervention_counters.hpp>
+#include <understudy/detail/testing/sweeps/lock_counters.hpp>
+#include <understudy/detail/testing/sweeps/recovery_counters.hpp>
+#include <understudy/detail/testing/sweeps/trial_counters.hpp>
+#include <understudy/detail/testing/wired/copy_counters.hpp>
 
 #include <cstdint>
 #include <string_view>

@@ -4,12 +4,12 @@
 /// \file
 /// Starts and stops simulated nodes as a scheduler does, which knows only readiness and signals.
 
-#include <understudy/status/report.hpp>
-#include <understudy/status/status_board.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/typed_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/sweeps/earlier_release.hpp>
+#include <understudy/detail/runtime/status/report.hpp>
+#include <understudy/detail/runtime/status/status_board.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/typed_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/sweeps/earlier_release.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,9 +7,9 @@
 /// Each node must report the true age of its data (I26), and each listener must find the source
 /// that has the data (L10).
 
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/simulated_cluster.hpp>
-#include <understudy/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/simulated_cluster.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <algorithm>
 #include <chrono>

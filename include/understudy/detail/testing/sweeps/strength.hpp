@@ -6,7 +6,7 @@
 /// (L15). Like the rules of membership_rules.hpp, it shares no code with the roster.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/testing/simulator/membership_rules.hpp>
+#include <understudy/detail/testing/simulator/membership_rules.hpp>
 
 #include <algorithm>
 #include <cstddef>

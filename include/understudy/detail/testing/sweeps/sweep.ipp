@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>
 #include <understudy/testing/sweep.hpp>
-#include <understudy/testing/sweeps/random_run.hpp>
-#include <understudy/testing/sweeps/run_plan.hpp>
-#include <understudy/testing/sweeps/run_summary.hpp>
+#include <understudy/detail/testing/sweeps/random_run.hpp>
+#include <understudy/detail/testing/sweeps/run_plan.hpp>
+#include <understudy/detail/testing/sweeps/run_summary.hpp>
 
 #include <atomic>
 #include <chrono>

@@ -4,7 +4,7 @@
 /// \file
 /// Starts and supervises the processes of a simulated cluster, and writes to it.
 
-#include <understudy/testing/wired/rules.hpp>
+#include <understudy/detail/testing/wired/rules.hpp>
 
 #include <algorithm>
 #include <cstdint>

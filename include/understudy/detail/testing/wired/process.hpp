@@ -4,12 +4,12 @@
 /// \file
 /// Runs the components of a node behind a real switchboard, as the actors and the exchange do.
 
-#include <understudy/protocol/message_codec.hpp>
-#include <understudy/protocol/switchboard.hpp>
-#include <understudy/testing/simulator/simulated_node.hpp>
-#include <understudy/testing/simulator/workload.hpp>
-#include <understudy/testing/wired/sockets.hpp>
-#include <understudy/typed_machine.hpp>
+#include <understudy/detail/base/machine/typed_machine.hpp>
+#include <understudy/detail/cluster/protocol/message_codec.hpp>
+#include <understudy/detail/cluster/protocol/switchboard.hpp>
+#include <understudy/detail/testing/simulator/simulated_node.hpp>
+#include <understudy/detail/testing/simulator/workload.hpp>
+#include <understudy/detail/testing/wired/sockets.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -5,7 +5,7 @@
 /// Checks processes that may share an identity. The rules do not use the records of a switchboard.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/testing/wired/process.hpp>
+#include <understudy/detail/testing/wired/process.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,10 +4,10 @@
 /// \file
 /// Simulates TCP connections between processes, in virtual time.
 
-#include <understudy/protocol/dial_plan.hpp>
-#include <understudy/protocol/switchboard_outbox.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/simulator/timeline.hpp>
+#include <understudy/detail/cluster/protocol/dial_plan.hpp>
+#include <understudy/detail/cluster/protocol/switchboard_outbox.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
+#include <understudy/detail/testing/simulator/timeline.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -6,8 +6,8 @@
 ///
 /// The cluster comes to rest after each copy, so that a majority always has its own data.
 
-#include <understudy/testing/wired/cluster.hpp>
-#include <understudy/testing/wired/copy_counters.hpp>
+#include <understudy/detail/testing/wired/cluster.hpp>
+#include <understudy/detail/testing/wired/copy_counters.hpp>
 
 #include <algorithm>
 #include <array>

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <understudy/core/random.hpp>
-#include <understudy/protocol/frame.hpp>
-#include <understudy/protocol/switchboard.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/switchboard.hpp>
 
-#include "protocol/support/stream.hpp"
+#include "unit/cluster/protocol/support/stream.hpp"
 
 #include <algorithm>
 #include <chrono>

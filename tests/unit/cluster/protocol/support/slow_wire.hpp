@@ -4,9 +4,9 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/protocol/connection.hpp>
+#include <understudy/detail/cluster/protocol/connection.hpp>
 
-#include "protocol/support/stream.hpp"
+#include "unit/cluster/protocol/support/stream.hpp"
 
 #include <algorithm>
 #include <chrono>

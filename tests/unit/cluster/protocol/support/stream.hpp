@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/protocol/frame.hpp>
+#include <understudy/detail/cluster/protocol/frame.hpp>
 
 #include <cstddef>
 #include <vector>

@@ -5,13 +5,13 @@
 /// Runs of the durable store on a disk that fails.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/storage/durable_store.hpp>
-#include <understudy/testing/common/random.hpp>
-#include <understudy/testing/disks/store_model.hpp>
-#include <understudy/testing/disks/store_workload.hpp>
+#include <understudy/detail/cluster/storage/durable_store.hpp>
+#include <understudy/detail/testing/disks/store_model.hpp>
+#include <understudy/detail/testing/disks/store_workload.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/testing/faulty_directory.hpp>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <algorithm>
 #include <cstddef>

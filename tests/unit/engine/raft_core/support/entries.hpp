@@ -5,8 +5,8 @@
 /// Shorthands for entries and configurations.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
-#include <understudy/raft/options.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/options/core_options.hpp>
 
 #include <cstdint>
 #include <initializer_list>

@@ -4,8 +4,8 @@
 /// \file
 /// Stands in for the files of a store that streams.
 
-#include <understudy/raft/core_state.hpp>
-#include <understudy/storage/store_reader.hpp>
+#include <understudy/detail/cluster/storage/store_reader.hpp>
+#include <understudy/detail/engine/raft_core/core_state.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -8,13 +8,13 @@
 /// stall disks, and controls the network with `part`, `hold`, `release` and `drop`.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/core/routing.hpp>
-#include <understudy/raft/core.hpp>
-#include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 
 #include <doctest/doctest.h>
 
-#include "raft/support/entries.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
 
 #include <algorithm>
 #include <chrono>

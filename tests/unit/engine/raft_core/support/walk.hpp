@@ -8,13 +8,13 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/core/routing.hpp>
-#include <understudy/raft/core.hpp>
-#include <understudy/storage/memory_store.hpp>
-#include <understudy/storage/snapshot_writer.hpp>
+#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/cluster/storage/memory_store.hpp>
+#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 
-#include "raft/support/entries.hpp"
-#include "raft/support/walk_facts.hpp"
+#include "unit/engine/raft_core/support/entries.hpp"
+#include "unit/engine/raft_core/support/walk_facts.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -4,8 +4,8 @@
 /// \file
 /// The facts and the coverage that a random walk of raft cores collects.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/entry.hpp>
 
 #include <cstdint>
 #include <map>

@@ -5,8 +5,8 @@
 /// Models handlers that ask in chains, branch on replies, check `is_held`, set timers, block and
 /// crash. A message says what its handler does. Only a transfer also depends on what it reads.
 
-#include "structures/support/mail_process.hpp"
-#include "structures/support/mail_world.hpp"
+#include "unit/named/mailboxes/support/mail_process.hpp"
+#include "unit/named/mailboxes/support/mail_world.hpp"
 
 #include <chrono>
 #include <cstddef>

@@ -4,7 +4,7 @@
 /// \file
 /// Applies commands to a `mailboxes` in version 5, whose hosts the test plays.
 
-#include "structures/support/post_office.hpp"
+#include "unit/named/mailboxes/support/post_office.hpp"
 
 #include <chrono>
 #include <cstdint>

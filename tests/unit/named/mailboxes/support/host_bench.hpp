@@ -4,10 +4,10 @@
 /// \file
 /// Runs a host and a sender on one `mailboxes`, without a cluster. The test plays the handlers.
 
-#include <understudy/named/calls/sender.hpp>
-#include <understudy/named/host/host.hpp>
+#include <understudy/detail/named/host/host.hpp>
+#include <understudy/detail/named/sender/sender.hpp>
 
-#include "structures/support/stepped.hpp"
+#include "unit/structures/support/stepped.hpp"
 
 #include <algorithm>
 #include <chrono>

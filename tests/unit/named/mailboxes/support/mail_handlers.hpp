@@ -7,7 +7,7 @@
 /// Their handlers pass messages on, set timers, submit commands, ask other names, check `is_held`,
 /// block, fail, hang and end their process.
 
-#include "structures/support/mail_witness.hpp"
+#include "unit/named/mailboxes/support/mail_witness.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -5,12 +5,12 @@
 /// Runs the real host, its lease and the real sender in the simulator, as a process with its own
 /// clock that can pause or die. Only the actors are models.
 
-#include <understudy/named/calls/sender.hpp>
-#include <understudy/named/host/host.hpp>
+#include <understudy/detail/named/host/host.hpp>
+#include <understudy/detail/named/sender/sender.hpp>
+#include <understudy/detail/structures/tables/singleton_runner.hpp>
+#include <understudy/detail/testing/simulator/pace.hpp>
+#include <understudy/detail/testing/simulator/simulated_run.hpp>
 #include <understudy/structures/contender.hpp>
-#include <understudy/structures/singleton_runner.hpp>
-#include <understudy/testing/simulator/pace.hpp>
-#include <understudy/testing/simulator/simulated_run.hpp>
 
 #include <algorithm>
 #include <chrono>

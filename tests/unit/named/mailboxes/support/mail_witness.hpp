@@ -8,9 +8,9 @@
 
 #include <understudy/structures/mailboxes.hpp>
 
-#include "structures/support/mail_audit.hpp"
-#include "structures/support/mail_process.hpp"
-#include "structures/support/structure_run.hpp"
+#include "unit/named/mailboxes/support/mail_audit.hpp"
+#include "unit/named/mailboxes/support/mail_process.hpp"
+#include "unit/structures/support/structure_run.hpp"
 
 #include <algorithm>
 #include <array>

@@ -7,10 +7,10 @@
 /// Only the processes of the hosts fail here. So a run can demand exact times and counts, which the
 /// faults of a `simulated_run` would excuse.
 
-#include <understudy/machine_code.hpp>
-#include <understudy/membership/administration/silence_reporter.hpp>
+#include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/silence_reporter.hpp>
+#include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/testing/common/random.hpp>
 
 #include <algorithm>
 #include <chrono>

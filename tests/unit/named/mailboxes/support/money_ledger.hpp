@@ -4,7 +4,7 @@
 /// \file
 /// Follows the money of each transfer of `chain_handlers` through the log.
 
-#include "structures/support/chain_handlers.hpp"
+#include "unit/named/mailboxes/support/chain_handlers.hpp"
 
 #include <cstddef>
 #include <map>

@@ -4,10 +4,10 @@
 /// \file
 /// A type with a field of each kind that can be encoded, for the tests and the fuzzer.
 
-#include <understudy/containers/cow_map.hpp>
-#include <understudy/containers/cow_set.hpp>
-#include <understudy/json/converter.hpp>
-#include <understudy/wire/describe.hpp>
+#include <understudy/core/cow_map.hpp>
+#include <understudy/core/cow_set.hpp>
+#include <understudy/detail/base/wire/describe.hpp>
+#include <understudy/detail/service/json/converter.hpp>
 
 #include <chrono>
 #include <cstdint>

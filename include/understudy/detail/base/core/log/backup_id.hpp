@@ -4,8 +4,8 @@
 /// \file
 /// Identifies the content of a backup.
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/entry.hpp>
 
 #include <string>
 

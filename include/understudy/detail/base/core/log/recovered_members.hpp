@@ -5,9 +5,9 @@
 /// Finds the configurations and members that a recovered log names.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
 
 #include <algorithm>
 #include <optional>

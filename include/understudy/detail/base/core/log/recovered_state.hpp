@@ -5,10 +5,10 @@
 /// The state that a node recovers from its store at startup.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/core/snapshot.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/ballot.hpp>
-#include <understudy/core/snapshot.hpp>
+#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/snapshot.hpp>
 
 #include <memory>
 #include <optional>

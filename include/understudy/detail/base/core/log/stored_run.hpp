@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/core/entry.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/entry.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -8,8 +8,8 @@
 /// number, and each symbol spells out the whole list. This class has one buffer, and at most three
 /// small functions for each alternative. Short lists use `std::variant`.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/assert.hpp>
 
 #include <algorithm>
 #include <array>

@@ -4,8 +4,8 @@
 /// \file
 /// Measures how fast a line advances, and how long its HTTP callers wait before they hang up.
 
-#include <understudy/core/http_caller.hpp>
-#include <understudy/core/tools/flow_factors.hpp>
+#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/tools/flow_factors.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -4,7 +4,7 @@
 /// \file
 /// Measures by how much chance can lengthen a round of a `flow_window`.
 
-#include <understudy/core/tools/flow_factors.hpp>
+#include <understudy/detail/base/core/tools/flow_factors.hpp>
 
 #include <algorithm>
 #include <array>

@@ -9,12 +9,12 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/handing_over.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/structure_check.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/handing_over.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -15,10 +15,10 @@
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/membership/administration/sum_poll.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/sum_poll.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <algorithm>
 #include <chrono>

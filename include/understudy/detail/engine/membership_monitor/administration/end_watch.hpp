@@ -8,8 +8,8 @@
 /// under each new leader while the member refuses connections.
 
 #include <understudy/core/node_event.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,12 +4,12 @@
 /// \file
 /// Compares the types of this build with those that the cluster has recorded, and declares them.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/membership/administration/orders.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/layout_votes.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/orders.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <cstdint>
 #include <optional>

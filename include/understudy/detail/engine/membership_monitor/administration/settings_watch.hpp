@@ -4,7 +4,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/options.hpp>
+#include <understudy/options/monitor_options.hpp>
 #include <understudy/roster/settings.hpp>
 
 #include <memory>

@@ -9,12 +9,12 @@
 /// a voter. A probe needs neither the disk nor the state machine. So a member that was in contact
 /// at some moment is reported no sooner than an election timeout later, on which its host relies.
 
-#include <understudy/core/member_silent.hpp>
-#include <understudy/membership/administration/end_watch.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/majority.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/member_silent.hpp>
+#include <understudy/detail/cluster/roster/majority.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/end_watch.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -3,11 +3,11 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/membership/administration/orders.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/structure_check.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/orders.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <memory>
 #include <utility>

@@ -9,9 +9,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

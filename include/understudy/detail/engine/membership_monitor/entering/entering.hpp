@@ -18,10 +18,10 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/core/tools/backoff.hpp>
-#include <understudy/membership/entering/seeds.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/tools/backoff.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <memory>

@@ -10,8 +10,8 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <utility>
 

@@ -10,10 +10,10 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/change_slot.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <map>
 #include <memory>

@@ -7,7 +7,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <cstdint>
 #include <map>

@@ -13,9 +13,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/entering/seeds.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -7,11 +7,11 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/membership/admission_policy.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/structure_check.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
+#include <understudy/options/admission_policy.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -7,8 +7,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/entering/seeds.hpp>
-#include <understudy/membership/options.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -18,11 +18,11 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/membership/entering/seeds.hpp>
-#include <understudy/membership/founding/bootstrap_advice.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/structure_check.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/structure_check.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/bootstrap_advice.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

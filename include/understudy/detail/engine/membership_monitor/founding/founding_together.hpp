@@ -20,12 +20,12 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/membership/entering.hpp>
-#include <understudy/membership/founding/bootstrap_advice.hpp>
-#include <understudy/membership/founding/first_roster.hpp>
-#include <understudy/membership/founding/founder_list.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/bootstrap_advice.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/first_roster.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/founder_list.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <cstddef>

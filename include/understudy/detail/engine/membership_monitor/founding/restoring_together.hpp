@@ -18,11 +18,11 @@
 /// restart. A node that crashes later resumes the new cluster, and never reports again.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/log/backup_id.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/entering.hpp>
-#include <understudy/membership/founding/founder_list.hpp>
-#include <understudy/membership/options.hpp>
+#include <understudy/detail/base/core/log/backup_id.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/founder_list.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <cstdint>

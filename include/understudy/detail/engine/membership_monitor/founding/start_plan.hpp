@@ -12,11 +12,11 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/log/recovered_members.hpp>
-#include <understudy/core/log/recovered_state.hpp>
-#include <understudy/core/member_place.hpp>
-#include <understudy/core/starts.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/member_place.hpp>
+#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <algorithm>
 #include <cstdint>

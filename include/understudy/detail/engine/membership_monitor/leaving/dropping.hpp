@@ -8,11 +8,11 @@
 /// answered its open requests. The leader removes it only if it can no longer do so.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/leaving/replaced.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/change_slot.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/replaced.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

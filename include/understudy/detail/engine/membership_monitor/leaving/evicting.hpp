@@ -24,24 +24,24 @@
 ///
 /// The monitor's view may be old. So the core checks that the configuration is unchanged, and that
 /// a required successor is ready. If one listener takes the seat, the core performs the whole
-/// replacement on this one request (raft/replacement.hpp).
+/// replacement on this one request (raft_core/replacement.hpp).
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/leaving/remainder.hpp>
-#include <understudy/membership/leaving/replaced.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/plan.hpp>
-#include <understudy/membership/replacement_tracker.hpp>
-#include <understudy/membership/seating.hpp>
-#include <understudy/membership/seats/absences.hpp>
-#include <understudy/membership/seats/change_slot.hpp>
-#include <understudy/membership/seats/silences.hpp>
-#include <understudy/membership/seats/stand_ins.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
-#include <understudy/roster/survival.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/survival.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/replaced.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/absences.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/replacement_tracker.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/seating.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/silences.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/stand_ins.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

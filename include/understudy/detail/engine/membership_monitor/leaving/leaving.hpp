@@ -10,16 +10,16 @@
 /// answers its open calls. If it steps aside, it first offers its seat (leaving/own_stop.hpp).
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/administration/orders.hpp>
-#include <understudy/membership/leave_step.hpp>
-#include <understudy/membership/leaving/own_stop.hpp>
-#include <understudy/membership/leaving/shutdowns.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/silences.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/orders.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/leave_step.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/own_stop.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/shutdowns.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/silences.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <memory>

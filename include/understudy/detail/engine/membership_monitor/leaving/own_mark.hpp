@@ -7,7 +7,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <optional>
 

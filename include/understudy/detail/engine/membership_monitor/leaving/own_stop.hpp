@@ -8,14 +8,14 @@
 /// others need that for `min_voters`. The announcement comes first, so that nodes which stop
 /// together never pass their seats to each other.
 
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/messages.hpp>
-#include <understudy/membership/leaving/remainder.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/silences.hpp>
-#include <understudy/roster/majority.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/majority.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/silences.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

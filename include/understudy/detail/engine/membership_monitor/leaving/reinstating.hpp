@@ -10,13 +10,13 @@
 /// stays, unless no member is in line.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/entering/reminders.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/change_slot.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/reminders.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <memory>

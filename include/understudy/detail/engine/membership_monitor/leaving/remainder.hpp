@@ -6,10 +6,10 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/roster/majority.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/majority.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
 
 #include <algorithm>
 #include <cstddef>

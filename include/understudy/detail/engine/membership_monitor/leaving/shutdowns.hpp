@@ -8,13 +8,13 @@
 /// next. That needs neither a leader nor an entry.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/membership/leaving/replaced.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/silences.hpp>
-#include <understudy/membership/seats/stand_ins.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/replaced.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/silences.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/stand_ins.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <map>

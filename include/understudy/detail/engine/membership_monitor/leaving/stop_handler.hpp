@@ -7,12 +7,12 @@
 /// Members repeat their `stop_report`, so a new leader needs nothing from the previous one.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/membership/leaving/remainder.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/change_slot.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <chrono>

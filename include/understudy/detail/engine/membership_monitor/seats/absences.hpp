@@ -12,15 +12,15 @@
 /// Any listener that has caught up is better than a dead voter. A voter that may still run yields
 /// only to a faster listener, so that seats do not circle among slow nodes.
 
-#include <understudy/core/sync_time.hpp>
-#include <understudy/membership/leaving/remainder.hpp>
-#include <understudy/membership/leaving/shutdowns.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/seats/silences.hpp>
-#include <understudy/membership/seats/stand_ins.hpp>
-#include <understudy/roster/majority.hpp>
-#include <understudy/roster/roster.hpp>
+#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/cluster/roster/majority.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/shutdowns.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/silences.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/stand_ins.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <bit>

@@ -4,7 +4,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <optional>
 

@@ -5,11 +5,11 @@
 /// Hands leadership back if this node should not lead (S5).
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/plan.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <memory>
 #include <optional>

@@ -14,12 +14,12 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/seats/voter_links.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
-#include <understudy/roster/survival.hpp>
-#include <understudy/roster/zone_failures.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/survival.hpp>
+#include <understudy/detail/cluster/roster/zone_failures.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/voter_links.hpp>
 
 #include <algorithm>
 #include <optional>

@@ -17,17 +17,17 @@
 ///
 /// One joint change may add and remove several voters.
 
-#include <understudy/core/assert.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/node_state.hpp>
-#include <understudy/membership/leaving/remainder.hpp>
-#include <understudy/membership/seats/plan_result.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/seats.hpp>
-#include <understudy/roster/spread.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/seats.hpp>
+#include <understudy/detail/cluster/roster/spread.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
 
 #include <algorithm>
 #include <cstddef>

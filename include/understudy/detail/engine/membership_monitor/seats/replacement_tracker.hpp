@@ -3,14 +3,14 @@
 
 /// \file
 /// Tracks the replacement of a voter, which the core performs on one request
-/// (raft/replacement.hpp).
+/// (raft_core/replacement.hpp).
 
 #include <understudy/core/notices.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/seats/plan_result.hpp>
-#include <understudy/membership/seats/sentences.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/sentences.hpp>
 
 #include <utility>
 #include <vector>

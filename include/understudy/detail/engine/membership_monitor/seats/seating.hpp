@@ -5,20 +5,20 @@
 /// Requests seats on listeners, and assigns them on the leader (S4, S8, S9).
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/membership/entering/reminders.hpp>
-#include <understudy/membership/leaving/remainder.hpp>
-#include <understudy/membership/leaving/replaced.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/plan.hpp>
-#include <understudy/membership/seats/change_slot.hpp>
-#include <understudy/membership/seats/sentences.hpp>
-#include <understudy/membership/seats/silences.hpp>
-#include <understudy/membership/seats/stand_ins.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/spread.hpp>
-#include <understudy/roster/succession.hpp>
-#include <understudy/roster/zone_failures.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/spread.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/zone_failures.hpp>
+#include <understudy/detail/engine/membership_monitor/entering/reminders.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/replaced.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/sentences.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/silences.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/stand_ins.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <memory>

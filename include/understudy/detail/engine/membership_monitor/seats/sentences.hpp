@@ -4,9 +4,9 @@
 /// \file
 /// Describes decisions about seats, as lines for the journal and as plain sentences for the page.
 
-#include <understudy/core/member_name.hpp>
-#include <understudy/membership/journal_line.hpp>
-#include <understudy/membership/seats/plan_result.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
+#include <understudy/status/journal_line.hpp>
 
 #include <algorithm>
 #include <locale>

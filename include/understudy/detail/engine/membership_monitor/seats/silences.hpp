@@ -8,11 +8,11 @@
 /// zero, none would evict a member that is gone.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/membership/leaving/replaced.hpp>
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/membership/options.hpp>
-#include <understudy/membership/signs.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/leaving/replaced.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
+#include <understudy/detail/engine/membership_monitor/signs.hpp>
+#include <understudy/options/monitor_options.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -7,8 +7,8 @@
 /// Raft uses only the leader's links. So voters in zones send each other `presence`, which names
 /// the voters from which the sender receives nothing.
 
-#include <understudy/membership/monitor_context.hpp>
-#include <understudy/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 
 #include <algorithm>
 #include <map>

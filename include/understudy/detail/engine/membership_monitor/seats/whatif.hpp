@@ -6,11 +6,11 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/membership/forecast.hpp>
-#include <understudy/membership/plan.hpp>
-#include <understudy/roster/roster.hpp>
-#include <understudy/roster/succession.hpp>
-#include <understudy/roster/survival.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/survival.hpp>
+#include <understudy/detail/engine/membership_monitor/seats/plan.hpp>
+#include <understudy/status/forecast.hpp>
 
 #include <algorithm>
 #include <memory>

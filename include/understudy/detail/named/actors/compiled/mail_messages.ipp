@@ -4,7 +4,7 @@
 /// \file
 /// Compiles the messages of `mailboxes`.
 
-#include <understudy/api/message_code_engine.hpp>
+#include <understudy/detail/runtime/api/message_code.ipp>
 #include <understudy/structures/mailboxes.hpp>
 
 #if defined(UNDERSTUDY_COMPILED) && !UNDERSTUDY_CAF_1

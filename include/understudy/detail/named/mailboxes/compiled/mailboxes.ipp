@@ -4,23 +4,23 @@
 /// \file
 /// Defines the commands, queries and deadlines of `mailboxes`.
 
-#include <understudy/core/causes.hpp>
-#include <understudy/core/passing_refusal.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/structures/before_switch.hpp>
+#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/mailboxes.hpp>
-#include <understudy/structures/mailboxes/host_rules.hpp>
-#include <understudy/structures/mailboxes/journal_rules.hpp>
+#include <understudy/detail/named/mailboxes/host_rules.hpp>
+#include <understudy/detail/named/mailboxes/journal_rules.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>
-#include <understudy/structures/mailboxes/kind_census.hpp>
-#include <understudy/structures/mailboxes/message_rules.hpp>
-#include <understudy/structures/mailboxes/name_rules.hpp>
-#include <understudy/structures/mailboxes/repair_rules.hpp>
+#include <understudy/detail/named/mailboxes/kind_census.hpp>
+#include <understudy/detail/named/mailboxes/message_rules.hpp>
+#include <understudy/detail/named/mailboxes/name_rules.hpp>
+#include <understudy/detail/named/mailboxes/repair_rules.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
-#include <understudy/structures/mailboxes/run_rules.hpp>
-#include <understudy/structures/mailboxes/send_rules.hpp>
-#include <understudy/structures/mailboxes/work_finder.hpp>
+#include <understudy/detail/named/mailboxes/run_rules.hpp>
+#include <understudy/detail/named/mailboxes/send_rules.hpp>
+#include <understudy/detail/named/mailboxes/work_finder.hpp>
 
 #include <algorithm>
 #include <chrono>

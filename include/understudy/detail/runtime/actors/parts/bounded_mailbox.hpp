@@ -4,9 +4,9 @@
 /// \file
 /// Limits the messages that wait for a slow part. The senders never wait.
 
-#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/caf_errors.hpp>
-#include <understudy/parts/running_part.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/parts/running_part.hpp>
 
 #include <atomic>
 #include <cstddef>

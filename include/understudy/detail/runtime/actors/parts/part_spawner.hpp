@@ -4,12 +4,12 @@
 /// \file
 /// The interface through which a node starts the actors of its parts.
 
-#include <understudy/actors/node_actors.hpp>
-#include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/machine_messages.hpp>
-#include <understudy/forwarding/forwarder.hpp>
-#include <understudy/listener/puller.hpp>
-#include <understudy/membership/monitor.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
+#include <understudy/detail/runtime/actors/node_actors.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/part_port.hpp>
 

@@ -4,18 +4,18 @@
 /// \file
 /// Starts the actors that run parts. Each has its own thread, because a part may block.
 
-#include <understudy/actors/forwarder_actor.hpp>
-#include <understudy/actors/monitor_actor.hpp>
-#include <understudy/actors/parts/bounded_mailbox.hpp>
-#include <understudy/actors/parts/part_spawner.hpp>
-#include <understudy/actors/puller_actor.hpp>
-#include <understudy/actors/shell/shell.hpp>
-#include <understudy/actors/shell/workplace.hpp>
-#include <understudy/api/node_body.hpp>
+#include <understudy/detail/runtime/actors/forwarder_actor.hpp>
+#include <understudy/detail/runtime/actors/monitor_actor.hpp>
+#include <understudy/detail/runtime/actors/parts/bounded_mailbox.hpp>
+#include <understudy/detail/runtime/actors/parts/part_spawner.hpp>
+#include <understudy/detail/runtime/actors/puller_actor.hpp>
+#include <understudy/detail/runtime/actors/shell/shell.hpp>
+#include <understudy/detail/runtime/actors/shell/workplace.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/api/parts.hpp>
-#include <understudy/parts/added_part.hpp>
-#include <understudy/parts/with_part.hpp>
-#include <understudy/status/report.hpp>
+#include <understudy/detail/runtime/parts/added_part.hpp>
+#include <understudy/detail/runtime/parts/with_part.hpp>
+#include <understudy/detail/runtime/status/report.hpp>
 
 #include <cstddef>
 #include <memory>

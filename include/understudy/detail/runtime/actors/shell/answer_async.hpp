@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/call_slot.hpp>
-#include <understudy/api/own_threads.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
 
 #include <memory>
 #include <utility>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/api/call_slot.hpp>
+#include <understudy/detail/runtime/api/call_slot.hpp>
 
 #include <algorithm>
 #include <cstddef>

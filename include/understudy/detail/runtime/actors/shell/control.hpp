@@ -7,15 +7,15 @@
 /// The messages for one kind of actor share an envelope, so that CAF compiles code for one type.
 /// Messages that only one actor receives from the handles are in the header of that actor.
 
-#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/core/tools/flat_variant.hpp>
 #include <understudy/core/type_list.hpp>
-#include <understudy/observe/events.hpp>
+#include <understudy/detail/base/core/tools/flat_variant.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
+#include <understudy/status/events.hpp>
 
 #include <array>
 #include <memory>

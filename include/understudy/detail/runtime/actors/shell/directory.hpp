@@ -4,12 +4,12 @@
 /// \file
 /// Maps member ids to actors.
 
-#include <understudy/actors/shell/links.hpp>
-#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
 
 #include <algorithm>
 #include <atomic>

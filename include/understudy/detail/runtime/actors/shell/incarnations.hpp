@@ -6,18 +6,18 @@
 ///
 /// Each incarnation has its own id, actors, store and connections. The next one starts when the
 /// previous one has released all of them. The status board, views, hooks and subscribers stay.
-/// membership/entering/reentry.hpp makes the decision.
+/// membership_monitor/entering/reentry.hpp makes the decision.
 
-#include <understudy/actors/shell/leave_hooks.hpp>
-#include <understudy/actors/shell/node_context.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/own_threads.hpp>
-#include <understudy/core/member_name.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/replica/view_shelf.hpp>
-#include <understudy/status/status_board.hpp>
+#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/replica/view_shelf.hpp>
+#include <understudy/detail/runtime/actors/shell/leave_hooks.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
+#include <understudy/detail/runtime/status/status_board.hpp>
+#include <understudy/status/events.hpp>
 
 #include <chrono>
 #include <condition_variable>

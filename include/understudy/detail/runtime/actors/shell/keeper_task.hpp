@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/shell/node_context.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/replica/replica.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
 
 #include <memory>
 

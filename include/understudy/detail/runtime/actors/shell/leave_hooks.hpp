@@ -4,11 +4,11 @@
 /// \file
 /// Delays the leave of a node until actors of the application have finished their work.
 
-#include <understudy/actors/shell/workplace.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/mistakes.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/runtime/actors/shell/workplace.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
 
 #include <algorithm>
 #include <chrono>

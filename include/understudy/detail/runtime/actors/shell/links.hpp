@@ -4,10 +4,10 @@
 /// \file
 /// Turns the addresses of the roster into actors to send to.
 
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
 
 #include <algorithm>
 #include <charconv>

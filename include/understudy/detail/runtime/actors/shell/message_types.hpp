@@ -6,10 +6,10 @@
 ///
 /// On CAF 1.x the order decides the type ids. It may change, because the ids stay in the process.
 
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/mail.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/mail.hpp>
 
 namespace understudy::detail {
 

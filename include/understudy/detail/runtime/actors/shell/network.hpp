@@ -4,12 +4,12 @@
 /// \file
 /// Provides the network that a node uses if `node_options::network` is empty.
 
-#include <understudy/actors/shell/links.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/network_opener.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/core/protocol_version.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/runtime/actors/shell/links.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/actors/shell/call_intake.hpp>
-#include <understudy/actors/shell/directory.hpp>
-#include <understudy/actors/shell/exit_latch.hpp>
-#include <understudy/api/side_thread.hpp>
-#include <understudy/core/caller_texts.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/replica/view_shelf.hpp>
-#include <understudy/status/status_board.hpp>
+#include <understudy/detail/base/core/caller_texts.hpp>
+#include <understudy/detail/cluster/replica/view_shelf.hpp>
+#include <understudy/detail/runtime/actors/shell/call_intake.hpp>
+#include <understudy/detail/runtime/actors/shell/directory.hpp>
+#include <understudy/detail/runtime/actors/shell/exit_latch.hpp>
+#include <understudy/detail/runtime/api/side_thread.hpp>
+#include <understudy/detail/runtime/status/status_board.hpp>
 
 #include <atomic>
 #include <memory>

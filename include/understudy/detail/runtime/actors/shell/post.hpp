@@ -4,11 +4,11 @@
 /// \file
 /// Sends the content of an outbox to the mailboxes of actors.
 
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/message_types.hpp>
-#include <understudy/actors/shell/node_context.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/observe/events.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
+#include <understudy/status/events.hpp>
 
 #include <cstddef>
 #include <string>

@@ -16,16 +16,16 @@
 /// then, and would lose its notices, such as a write to the disk. So until `begin_work` it drops
 /// letters, which may always be lost, and keeps notices for later.
 
-#include <understudy/actors/shell/alarm_clock.hpp>
-#include <understudy/actors/shell/batch_output.hpp>
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/message_types.hpp>
-#include <understudy/actors/shell/node_context.hpp>
-#include <understudy/actors/shell/post.hpp>
-#include <understudy/actors/shell/shell_handle.hpp>
-#include <understudy/core/data_age.hpp>
-#include <understudy/core/ensemble.hpp>
-#include <understudy/status/report.hpp>
+#include <understudy/detail/base/core/data_age.hpp>
+#include <understudy/detail/base/core/ensemble.hpp>
+#include <understudy/detail/runtime/actors/shell/alarm_clock.hpp>
+#include <understudy/detail/runtime/actors/shell/batch_output.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
+#include <understudy/detail/runtime/actors/shell/node_context.hpp>
+#include <understudy/detail/runtime/actors/shell/post.hpp>
+#include <understudy/detail/runtime/actors/shell/shell_handle.hpp>
+#include <understudy/detail/runtime/status/report.hpp>
 
 #include <concepts>
 #include <cstddef>

@@ -8,10 +8,10 @@
 /// `shell_work::handlers_for` requires a handler for each. The actors derive from
 /// `caf::event_based_actor`, because parts and state machines add handlers at run time.
 
-#include <understudy/actors/shell/control.hpp>
-#include <understudy/actors/shell/mail.hpp>
-#include <understudy/actors/shell/message_types.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/detail/runtime/actors/shell/control.hpp>
+#include <understudy/detail/runtime/actors/shell/mail.hpp>
+#include <understudy/detail/runtime/actors/shell/message_types.hpp>
 
 #include <concepts>
 #include <utility>

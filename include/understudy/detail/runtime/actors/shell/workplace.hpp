@@ -26,10 +26,10 @@
 /// The event loop and the replica's own thread poll before they sleep: see
 /// core/tools/polling_rule.hpp.
 
-#include <understudy/actors/shell/on_loop.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/contact.hpp>
-#include <understudy/api/own_threads.hpp>
+#include <understudy/detail/runtime/actors/shell/on_loop.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
 
 #include <utility>
 

@@ -7,18 +7,18 @@
 /// At most one read or one write is open at a time. So a caller that does not read its responses
 /// cannot make the server buffer more of them.
 
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/http/beast/port_state.hpp>
-#include <understudy/http/beast/request_reader.hpp>
-#include <understudy/http/beast/response_text.hpp>
-#include <understudy/http/beast/stream.hpp>
-#include <understudy/http/common_headers.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/event_stream.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/security/local_user.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
+#include <understudy/detail/service/http/beast/port_state.hpp>
+#include <understudy/detail/service/http/beast/request_reader.hpp>
+#include <understudy/detail/service/http/beast/response_text.hpp>
+#include <understudy/detail/service/http/beast/stream.hpp>
+#include <understudy/detail/service/http/common_headers.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/event_stream.hpp>
+#include <understudy/detail/service/http/valid_answer.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/valid_answer.hpp>
-#include <understudy/security/local_user.hpp>
-#include <understudy/security/tls_context.hpp>
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core/flat_buffer.hpp>

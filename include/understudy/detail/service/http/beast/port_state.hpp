@@ -4,10 +4,10 @@
 /// \file
 /// The state that the connections of one port share. Only the thread of the loop uses it.
 
-#include <understudy/http/cors_rules.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/http_limits.hpp>
-#include <understudy/http/http_server.hpp>
+#include <understudy/detail/service/http/cors_rules.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/http_limits.hpp>
+#include <understudy/detail/service/http/http_server.hpp>
 
 #include <array>
 #include <chrono>

@@ -8,12 +8,12 @@
 /// a request is invalid if two programs could disagree about its end (RFC 9112).
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/tools/cut_text.hpp>
-#include <understudy/core/tools/plain_text.hpp>
-#include <understudy/http/error_answer.hpp>
-#include <understudy/http/http_limits.hpp>
+#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/service/http/error_answer.hpp>
+#include <understudy/detail/service/http/http_limits.hpp>
+#include <understudy/detail/service/http/http_target.hpp>
 #include <understudy/http/http_message.hpp>
-#include <understudy/http/http_target.hpp>
 
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/version.hpp>

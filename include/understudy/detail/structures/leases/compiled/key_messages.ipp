@@ -4,7 +4,7 @@
 /// \file
 /// Compiles the messages of the map, the counters and the limiter for strings.
 
-#include <understudy/api/message_code_engine.hpp>
+#include <understudy/detail/runtime/api/message_code.ipp>
 #include <understudy/structures/counters.hpp>
 #include <understudy/structures/limiter.hpp>
 #include <understudy/structures/map.hpp>

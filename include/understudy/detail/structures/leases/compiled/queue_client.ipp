@@ -4,7 +4,7 @@
 /// \file
 /// Compiles the client and the messages of the queue for strings.
 
-#include <understudy/api/message_code_engine.hpp>
+#include <understudy/detail/runtime/api/message_code.ipp>
 #include <understudy/coordination/queue_client.hpp>
 
 #ifdef UNDERSTUDY_COMPILED

@@ -4,14 +4,14 @@
 /// \file
 /// Runs a host, a sender or a reader in a thread of its own, and makes its calls.
 
-#include <understudy/actors/shell/incarnations.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/api/member_route.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/api/own_threads.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/node_event.hpp>
-#include <understudy/following/call_driver.hpp>
+#include <understudy/detail/runtime/actors/shell/incarnations.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
+#include <understudy/detail/structures/polling/call_driver.hpp>
 
 #include <functional>
 #include <memory>

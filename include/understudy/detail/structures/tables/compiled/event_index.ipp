@@ -4,9 +4,9 @@
 /// \file
 /// Implements `event_index`.
 
-#include <understudy/core/seam.hpp>
+#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/structures/checks.hpp>
-#include <understudy/structures/topics/event_index.hpp>
+#include <understudy/detail/structures/tables/event_index.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -6,9 +6,9 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/api/subscription_actor.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/fanout/feed/topic_feed.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/api/subscription_actor.hpp>
+#include <understudy/detail/structures/topics/feed/topic_feed.hpp>
 
 #include <functional>
 #include <memory>
@@ -40,5 +40,5 @@ UNDERSTUDY_SEAM caf::actor subscribe_actor(subscription_order what, caf::actor_s
 } // namespace understudy::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/fanout/feed/compiled/subscribers_engine.hpp>
+#include <understudy/detail/structures/topics/feed/compiled/subscribers.ipp>
 #endif

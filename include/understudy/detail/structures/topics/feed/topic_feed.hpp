@@ -4,10 +4,10 @@
 /// \file
 /// Connects one subscriber with the thread that reads topics for its node or client.
 
-#include <understudy/api/member_route.hpp>
-#include <understudy/api/node_body.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/fanout/event_batch.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
+#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/structures/topics/event_batch.hpp>
 
 #include <functional>
 #include <memory>
@@ -42,5 +42,5 @@ private:
 } // namespace understudy::detail
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/fanout/feed/compiled/topic_feed_engine.hpp>
+#include <understudy/detail/structures/topics/feed/compiled/topic_feed.ipp>
 #endif

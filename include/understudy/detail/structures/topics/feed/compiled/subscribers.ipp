@@ -5,10 +5,10 @@
 /// Implements subscribers.hpp.
 
 #include <understudy/api/public_messages.hpp>
-#include <understudy/core/seam.hpp>
-#include <understudy/fanout/feed/subscribers.hpp>
-#include <understudy/observe/events.hpp>
-#include <understudy/replica/thrown_by.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/structures/topics/feed/subscribers.hpp>
+#include <understudy/status/events.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
 
 #include <functional>
 #include <memory>
