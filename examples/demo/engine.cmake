@@ -7,8 +7,8 @@ file(STRINGS "${_engine}/actors.cpp" _actors)
 file(STRINGS "${_engine}/pure.cpp" _pure)
 set(_start ${_actors})
 set(_support ${_actors} ${_pure})
-list(FILTER _start INCLUDE REGEX "/start_engine")
-list(FILTER _support EXCLUDE REGEX "/(start|parts)_engine") # the demo's nodes have no parts
+list(FILTER _start INCLUDE REGEX "/start[.]ipp")
+list(FILTER _support EXCLUDE REGEX "/(start|parts)[.]ipp") # the demo's nodes have no parts
 
 add_library(demo_engine OBJECT)
 foreach(_unit IN ITEMS start support)

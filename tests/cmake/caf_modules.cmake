@@ -1,13 +1,10 @@
 # Tests each module that needs CAF, and the parts of the programs.
 
 if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1) # only CAF 0.17 needs the fallback
-  understudy_module(api understudy_compiled unit/runtime/api/caf_fallback_test.cpp)
+  understudy_module(unit/runtime/api understudy_compiled unit/runtime/api/caf_fallback_test.cpp)
 endif()
-foreach(row IN LISTS understudy_rooms)
-  cmake_path(GET row STEM module)
-  if(understudy_${row}_kind MATCHES "caf|service")
-    understudy_module(${module} understudy_compiled)
-  endif()
+foreach(folder IN LISTS understudy_caf_modules)
+  understudy_module(${folder} understudy_compiled)
 endforeach()
 
 understudy_with_examples(test_service)
@@ -18,13 +15,13 @@ target_link_libraries(test_service PRIVATE understudy::compiled_service)
 set_tests_properties(transport.faulty_network transport.tcp_network PROPERTIES
   PROCESSORS 2 COST 100)
 
-# tests/programs/ has the parts of the programs that need no running node, and the code on which the
-# demo's verdict depends. tests/programs/node_program/ has the parts that need running nodes.
+# programs/ has the parts of the programs that need no running node, and the code on which the
+# demo's verdict depends. programs/node_program/ has the parts that need running nodes.
 include("${PROJECT_SOURCE_DIR}/tools/programs/node/node_code.cmake")
-foreach(module IN ITEMS examples node_program)
-  understudy_module(${module} node_code)
-  understudy_with_examples(test_${module})
-endforeach()
+understudy_module(programs node_code)
+understudy_with_examples(test_programs)
+understudy_module(programs/node_program node_code)
+understudy_with_examples(test_node_program)
 
 if(TARGET nodectl)
   add_executable(json_service system/service/json_service.cpp)
@@ -42,6 +39,6 @@ endif()
 
 # Sends malformed and unauthenticated traffic to a node's ports. The sender needs no CAF.
 if(TARGET node)
-  understudy_module(hostile understudy_compiled_pure)
+  understudy_module(programs/hostile understudy_compiled_pure)
   understudy_with_node(test_hostile)
 endif()

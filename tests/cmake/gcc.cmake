@@ -1,7 +1,7 @@
 # The tests that only g++ builds, because most users compile with it. They form the stage gcc.
 
 # A compiler can miscompile the containers at a single level of optimization.
-understudy_glob(sources . containers/*_test.cpp)
+understudy_glob(sources . unit/base/containers/*_test.cpp)
 foreach(level IN ITEMS O0 Og O1 O2 O3 Os)
   set(program test_containers_${level})
   add_executable(${program} ${sources})

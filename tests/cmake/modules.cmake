@@ -6,32 +6,33 @@ understudy_tests(test_long_runs understudy_checked_headers ${long_runs})
 target_link_libraries(test_long_runs PRIVATE understudy::compiled_testing)
 target_compile_options(test_long_runs PRIVATE ${understudy_optimization})
 
-understudy_module(testing understudy_compiled_testing ${long_runs})
+understudy_module(unit/testing understudy_compiled_testing ${long_runs})
 add_dependencies(module_testing test_long_runs)
 
-foreach(row IN LISTS understudy_rooms)
-  cmake_path(GET row STEM module)
-  if(understudy_${row}_kind MATCHES "caf|service")
-    continue()
-  elseif(module STREQUAL "structures") # its random runs need the simulator
-    understudy_module(${module} understudy_compiled_testing)
-  elseif(module MATCHES "^(${understudy_simulated_modules}|protocol)$")
-    understudy_module(${module} understudy_checked_headers)
+understudy_glob(folders . RECURSE unit/*_test.cpp)
+list(TRANSFORM folders REPLACE "/[^/]*$" "")
+list(REMOVE_DUPLICATES folders)
+list(REMOVE_ITEM folders ${understudy_caf_modules})
+foreach(folder IN LISTS folders)
+  if(folder MATCHES "/(structures|mailboxes)$") # their random runs need the simulator
+    understudy_module(${folder} understudy_compiled_testing)
+  elseif(folder MATCHES "/engine/|/(protocol|recovery|replica|status|storage)$")
+    understudy_module(${folder} understudy_checked_headers)
   else()
-    understudy_module(${module} understudy_compiled_pure)
+    understudy_module(${folder} understudy_compiled_pure)
   endif()
 endforeach()
 
 # These programs have the long random tests that the first stage leaves out.
-foreach(module IN ITEMS forwarding membership storage)
+foreach(module IN ITEMS membership_monitor request_forwarder storage)
   target_compile_options(test_${module} PRIVATE ${understudy_optimization})
 endforeach()
 
 # CI builds the simulator anyway, so the unoptimized programs use its precompiled headers there.
 # Elsewhere they would wait minutes for the simulator after each edit.
 if(UNDERSTUDY_SHARE_CODE AND NOT UNDERSTUDY_SANITIZE AND "$ENV{CI}")
-  foreach(name IN ITEMS forwarding_first listener membership_first protocol raft recovery replica
-      status storage_first)
+  foreach(name IN ITEMS listener_puller membership_monitor_first protocol raft_core recovery
+      replica request_forwarder_first status storage_first)
     understudy_reuse_code(test_${name} understudy_compiled_testing)
   endforeach()
 endif()
@@ -52,6 +53,6 @@ set_tests_properties(request_forwarder.exactly_once membership_monitor.evicting 
   PROPERTIES ENVIRONMENT ASAN_OPTIONS=detect_stack_use_after_return=0)
 
 if(NOT UNDERSTUDY_CAF)
-  understudy_module(examples understudy_compiled_pure)
-  understudy_with_examples(test_examples)
+  understudy_module(programs understudy_compiled_pure)
+  understudy_with_examples(test_programs)
 endif()

@@ -28,7 +28,7 @@ add_library(understudy_checked_headers INTERFACE)
 target_compile_definitions(understudy_checked_headers INTERFACE _GLIBCXX_ASSERTIONS)
 
 function(understudy_test_of out source)
-  string(REGEX REPLACE "^(.*)/(.*)_test[.]cpp$" "\\1.\\2" test ${source})
+  string(REGEX REPLACE "^(.*/)?(.*)/(.*)_test[.]cpp$" "\\2.\\3" test ${source})
   set(${out} ${test} PARENT_SCOPE)
 endfunction()
 
@@ -65,15 +65,21 @@ function(understudy_with_node program)
   target_compile_definitions(${program} PRIVATE "UNDERSTUDY_NODE_PROGRAM=\"$<TARGET_FILE:node>\"")
 endfunction()
 
+# The folders of unit tests that need CAF.
+set(understudy_caf_modules runtime/actors runtime/api runtime/client runtime/node runtime/parts
+  runtime/transport structures/leases named service)
+list(TRANSFORM understudy_caf_modules PREPEND unit/)
+
 # The target module_tests builds the tests of all modules.
 add_custom_target(module_tests)
 
-# understudy_module(<module> <library> [<source>...]) builds the program test_<module> from the
-# files tests/<module>/*_test.cpp, except for the given sources.
+# understudy_module(<folder> <library> [<source>...]) builds the program test_<module> from the
+# files tests/<folder>/*_test.cpp, except for the given sources. The module is the folder's name.
 # If the first stage has only some of the files, they form the program test_<module>_first.
 # The target module_<module> builds both, for `tools/test <module>`.
-function(understudy_module module library)
-  understudy_glob(sources . ${module}/*_test.cpp)
+function(understudy_module folder library)
+  cmake_path(GET folder FILENAME module)
+  understudy_glob(sources . ${folder}/*_test.cpp)
   list(REMOVE_ITEM sources ${ARGN})
   if(NOT sources OR NOT TARGET ${library} OR TARGET test_${module})
     return()

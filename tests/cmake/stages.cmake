@@ -5,17 +5,18 @@
 
 # A newcomer waits for this stage. Each further module or file with CAF adds up to a minute.
 understudy_stage(first
-  forwarding.* listener.* membership.* raft.* scenarios.* storage.*
-  structures.counters structures.limiter structures.locks mailboxes.mailboxes structures.map
-  structures.queue
+  listener_puller.* membership_monitor.* raft_core.* request_forwarder.* scenarios.* storage.*
+  structures.counters structures.limiter structures.locks structures.map structures.queue
+  mailboxes.mailboxes
   named.named node.node simulator.short_sweep system.orders)
 
 understudy_stage(modules
-  actors.* admin.* api.* client.* containers.* coordination.* core.* examples.* fanout.* following.*
-  headers.* hostile.* http.* json.* named.* node.* node_program.node_service observe.* options.*
-  parts.* protocol.* recovery.* replica.* roster.* security.* service.* status.* structures.*
-  style.* support.* testing.* tools.* transport.* wire.*
-  request_forwarder.exactly_once membership_monitor.evicting membership_monitor.monitor_walk membership_monitor.plan_walk
+  actors.* admin.* api.* client.* containers.* core.* headers.* hostile.* http.* json.* leases.*
+  mailboxes.* named.* node.* node_program.node_service observe.* options.* parts.* polling.*
+  programs.* protocol.* recovery.* replica.* roster.* security.* service.* status.* structures.*
+  style.* support.* testing.* tools.* topics.* transport.* wire.*
+  membership_monitor.evicting membership_monitor.monitor_walk membership_monitor.plan_walk
+  request_forwarder.exactly_once
   storage.bit_flip storage.crash_matrix storage.disk_fault
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)
 

@@ -3,7 +3,7 @@
 
 if(NOT UNDERSTUDY_CAF) # otherwise they run with their modules
   set(of_transport unit/runtime/transport/blocking_call_test.cpp)
-  set(of_examples programs/nodectl_test.cpp)
+  set(of_programs programs/nodectl_test.cpp)
 endif()
 
 understudy_tests(test_threads understudy_compiled_pure
@@ -21,7 +21,7 @@ understudy_tests(test_http understudy_compiled_pure
   unit/service/http/http_server_test.cpp
   unit/service/admin/in_workers_test.cpp
   unit/service/http/io_loop_test.cpp
-  ${of_examples})
+  ${of_programs})
 understudy_with_examples(test_http)
 add_dependencies(module_tests test_threads test_http)
 

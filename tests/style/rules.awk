@@ -13,23 +13,42 @@ function complain(line, rule) {
 
 # --- the table of rooms ---
 
-function read_room(    i) {
-  known[$1] = 1
-  kind[$1] = $2
-  for (i = 3; i <= NF; i++) {
-    if (!($i in known) || $i == $1)
-      complain(FNR, "the row of " $1 " names " $i ", which has no row above it")
-    if ($2 == "pure" && kind[$i] == "caf")
-      complain(FNR, "the pure room " $1 " may include " $i ", which knows CAF")
-    may[$1, $i] = 1
+function read_room() {
+  row = $1
+  kind[row] = $2
+  room_at[row ~ /\.hpp$/ ? row : "detail/" row "/"] = row
+  if (row ~ /\.hpp$/)
+    return
+  if (layer_of(row) != layer && (layer_of(row) in layers))
+    complain(FNR, "the room " row " is apart from the other rooms of its layer")
+  layers[layer = layer_of(row)] = 1
+}
+
+function read_list(    i) {
+  for (i = 2; i <= NF; i++) {
+    if ($1 == "has") {
+      room_at[$i] = row
+      continue
+    }
+    if (!($i in kind || ($i == "base" && layer != "base")) || $i == row)
+      complain(FNR, "the row of " row " names " $i ", which has no row above it")
+    else if (kind[row] == "pure" && $i != "base" && kind[$i] == "caf")
+      complain(FNR, "the pure room " row " may include " $i ", which knows CAF")
+    may[row, $i] = 1
   }
 }
 
-# Returns the subfolder of a header if that has a row, and otherwise its top folder.
-function room_of(path,    parts) {
+function layer_of(name) {
+  sub(/\/.*/, "", name)
+  return name
+}
+
+# Returns the room with the longest path that matches a header, or "".
+function room_of(path) {
   sub(/^(include\/)?understudy\//, "", path)
-  split(path, parts, "/")
-  return ((parts[1] "/" parts[2]) in known) ? parts[1] "/" parts[2] : parts[1]
+  while (path != "" && !(path in room_at))
+    sub(/[^\/]*\/?$/, "", path)
+  return path == "" ? "" : room_at[path]
 }
 
 # --- one file ---
@@ -38,14 +57,14 @@ function begin_file() {
   if (file != "")
     end_file()
   file = FILENAME
-  is_cpp = file ~ /\.[ch]pp$/
-  is_header = file ~ /\.hpp$/
+  is_cpp = file ~ /\.[chi]pp$/
+  is_header = file ~ /\.[hi]pp$/
   is_public = file ~ /^include\/understudy\//
   is_test = file ~ /^tests\// && is_cpp
   has_once = has_spdx = 0
   room = room_of(file)
-  if (is_public && !(room in known))
-    complain(1, "the room " room " has no row in tools/cmake/rooms.txt")
+  if (is_public && room == "")
+    complain(1, "this header has no room in tools/cmake/rooms.txt")
   begin_functions()
 }
 
@@ -86,6 +105,8 @@ function check_include(    target, other) {
   target = $0
   sub(/^[^<"]*[<"]/, "", target)
   sub(/[>"].*/, "", target)
+  if (file ~ /^(examples\/|tests\/docs\/[^\/]*$)/ && target ~ /^understudy\/detail\//)
+    complain(FNR, "an example includes only public headers")
   if (!is_public)
     return
   if ($0 ~ /"/)
@@ -94,10 +115,11 @@ function check_include(    target, other) {
     complain(FNR, "the room " room " does without CAF")
   if (target !~ /^understudy\//)
     return
-  if (room ~ /^(api$|engine)/ && target ~ /_engine\.hpp$/)
+  if (room ~ /^(runtime\/api|engine[a-z_]*\.hpp)$/ && target ~ /\.ipp$/)
     return
   other = room_of(target)
-  if (other != room && other != "version.hpp" && !((room, other) in may))
+  if (other != room && other != "version.hpp" && !((room, other) in may) \
+      && !((room, layer_of(other)) in may))
     complain(FNR, "the room " room " does not include " other " (tools/cmake/rooms.txt)")
 }
 
@@ -258,8 +280,10 @@ function end_function(    lines_now) {
 
 NR == FNR {
   file = FILENAME
-  if ($1 ~ /^[a-z]/)
+  if ($0 ~ /^[a-z]/)
     read_room()
+  else if ($0 ~ /^  [a-z]/)
+    read_list()
   file = ""
   next
 }
@@ -268,8 +292,7 @@ FNR == 1 { begin_file() }
 
 {
   check_words()
-  if (file !~ /rooms\.txt$/)
-    check_columns($0)
+  check_columns($0)
 }
 
 is_cpp {

@@ -40,7 +40,7 @@ set(nodectl $<TARGET_FILE:nodectl>)
 # Node processes under faults.
 understudy_tests(test_processes node_code programs/processes/torture_test.cpp)
 set(lives founding identity lives paused_leader) # they use HTTP, so they compile in seconds
-list(TRANSFORM lives REPLACE ".+" "processes/\\0_test.cpp" OUTPUT_VARIABLE sources)
+list(TRANSFORM lives REPLACE ".+" "programs/processes/\\0_test.cpp" OUTPUT_VARIABLE sources)
 understudy_tests(test_lives understudy_compiled_pure ${sources})
 foreach(program IN ITEMS test_processes test_lives)
   understudy_with_examples(${program})
@@ -131,9 +131,12 @@ endif()
 understudy_test(system.paused_demo
   "${tests}/system/paused_demo" $<TARGET_FILE:cluster_demo>)
 understudy_test(ui.browser "${tests}/programs/ui/browser" ${node} $<TARGET_FILE:cluster_demo>)
-understudy_test(ui.chat "${tests}/programs/ui/chat" $<TARGET_FILE:chat> $<TARGET_FILE:callers_service>)
-understudy_test(ui.sites "${tests}/programs/ui/sites" ${node} ${nodectl} $<TARGET_FILE:customers_service>)
-understudy_test(node_program.strangers "${tests}/programs/node_program/strangers" ${node} ${nodectl})
+understudy_test(ui.chat
+  "${tests}/programs/ui/chat" $<TARGET_FILE:chat> $<TARGET_FILE:callers_service>)
+understudy_test(ui.sites
+  "${tests}/programs/ui/sites" ${node} ${nodectl} $<TARGET_FILE:customers_service>)
+understudy_test(node_program.strangers
+  "${tests}/programs/node_program/strangers" ${node} ${nodectl})
 understudy_test(node_program.readers "${tests}/programs/node_program/readers" ${node})
 understudy_test(node_program.openapi "${tests}/programs/node_program/openapi" ${node})
 set_tests_properties(example.cluster_demo ui.browser ui.chat ui.sites PROPERTIES RUN_SERIAL ON)

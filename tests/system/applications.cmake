@@ -11,7 +11,7 @@ foreach(example IN LISTS examples)
 endforeach()
 
 # Each of tests/docs/compile_fail/*.cpp must fail to compile, with the error in its first line.
-understudy_glob(misuses "${tests}" compile_fail/*.cpp)
+understudy_glob(misuses "${tests}" docs/compile_fail/*.cpp)
 if(UnderstudyCAF_VERSION VERSION_LESS 1) # it needs no ids for messages
   list(FILTER misuses EXCLUDE REGEX "/kind_without_ids[.]cpp$")
 endif()

@@ -5,19 +5,22 @@
 #   understudy::compiled_pure     the part of it that needs no CAF
 #   understudy::compiled_testing  the simulator, for tests of state machines
 #
-# The *_engine.hpp headers of a library form one source file, because common headers take much of
-# the compile time. Only transport/, coordination/, named/, json/, admin/ and each header in a
-# folder compiled/ are separate, so that programs link only what they use.
+# The *.ipp files of a library form one source file, because common headers take much of the compile
+# time. Only the transport, the leases, named actors, json, admin and each file in a folder
+# compiled/ are separate, so that programs link only what they use.
 
 function(understudy_compile target name headers library)
   set(units "")
   foreach(header IN LISTS headers)
-    if(header MATCHES "_engine\\.hpp$")
+    if(header MATCHES "[.]ipp$")
       set(unit ${name})
-      if(header MATCHES "/compiled/(.*)_engine")
+      set(room "${understudy_room_of_${header}}")
+      if(header MATCHES "/compiled/(.*)[.]ipp")
         set(unit ${CMAKE_MATCH_1})
-      elseif(header MATCHES "^understudy/(transport|coordination|named|json|admin)/")
-        set(unit ${CMAKE_MATCH_1})
+      elseif(room MATCHES "^runtime/(transport|command_line)$")
+        set(unit transport)
+      elseif(room MATCHES "^named|leases$|json$|admin$")
+        set(unit ${CMAKE_MATCH_0})
       endif()
       list(APPEND units ${unit})
       string(APPEND engine_of_${unit} "#include <${header}>\n")
@@ -42,8 +45,8 @@ endfunction()
 
 set(_testing_headers ${understudy_pure_headers})
 set(_pure_headers ${understudy_pure_headers})
-list(FILTER _testing_headers INCLUDE REGEX "^understudy/testing/")
-list(FILTER _pure_headers EXCLUDE REGEX "^understudy/testing/")
+list(FILTER _testing_headers INCLUDE REGEX "^understudy/(detail/)?testing/")
+list(FILTER _pure_headers EXCLUDE REGEX "^understudy/(detail/)?testing/")
 understudy_compile(understudy_compiled_pure pure "${_pure_headers}" understudy_pure)
 add_library(understudy::compiled_pure ALIAS understudy_compiled_pure)
 set_target_properties(understudy_compiled_pure PROPERTIES

@@ -47,19 +47,24 @@ find_package(SQLite3 QUIET)
 
 include(UnderstudySharedCode)
 
-# The simulator has an optimized copy of these modules. The other libraries leave them out, so that
+# The simulator has an optimized copy of these rooms. The other libraries leave them out, so that
 # an edit there compiles little again.
-set(understudy_simulated_modules
-  "forwarding|listener|membership|parts|raft|recovery|replica|status|storage|structures|timing")
+set(_simulated_rooms engine/ cluster/replica cluster/storage view.hpp runtime/parts runtime/recovery
+  runtime/status runtime/timing structures/combined structures/polling structures/tables
+  structures/topics named/host named/mailboxes named/sender)
+list(JOIN _simulated_rooms "|" _simulated_rooms)
 
 # Each library of the engine holds the code of its headers, for the tests of these headers.
 foreach(_engine IN ITEMS understudy_compiled_pure understudy_compiled_testing understudy_compiled)
   if(TARGET ${_engine})
     target_link_libraries(${_engine} PRIVATE $<BUILD_INTERFACE:understudy_dev>)
     get_target_property(_headers ${_engine} UNDERSTUDY_HEADERS)
-    list(FILTER _headers EXCLUDE REGEX "_engine[.]hpp$|^understudy/engine")
-    list(FILTER _headers EXCLUDE REGEX "^understudy/(${understudy_simulated_modules}|view)[/.]")
-    list(FILTER _headers EXCLUDE REGEX "^understudy/(fanout|following|named/calls|named/host)/")
+    list(FILTER _headers EXCLUDE REGEX "[.]ipp$|^understudy/engine")
+    foreach(_header IN LISTS _headers)
+      if(understudy_room_of_${_header} MATCHES "^(${_simulated_rooms})")
+        list(REMOVE_ITEM _headers ${_header})
+      endif()
+    endforeach()
     understudy_share_code(${_engine} ${_headers})
   endif()
 endforeach()

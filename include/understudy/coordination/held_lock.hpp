@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Provides a lock that this process holds, and that renews itself.
+/// Provides a lock that this process holds, and that renews itself by the rules of
+/// `structures/contender.hpp`.
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/deferred_call.hpp>

@@ -48,7 +48,7 @@ struct shelf {
 
 /// Runs tools/certs, and returns its exit code.
 int run_certs(std::vector<std::string> arguments) {
-  const auto root = std::filesystem::path{__FILE__}.parent_path().parent_path().parent_path();
+  const auto root = std::filesystem::path{__FILE__}.parent_path() / "../../../..";
   arguments.insert(arguments.begin(), root / "tools" / "certs");
   return test_support::child_process{std::move(arguments)}.wait();
 }

@@ -4,8 +4,8 @@
 /// \file
 /// The seam between an application and the engine.
 ///
-/// The headers that applications include only declare the engine's functions. Headers named
-/// *_engine.hpp define them. A program that links `understudy::compiled` finds them in the library.
+/// The headers that applications include only declare the engine's functions. Files named
+/// *.ipp define them. A program that links `understudy::compiled` finds them in the library.
 /// Another program includes engine.hpp in one file. Both define `UNDERSTUDY_COMPILED`.
 /// All other programs get the definitions with the declarations, and compile them in each file.
 ///

@@ -4,9 +4,9 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
-#include <understudy/options/cluster_key.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
 #include <understudy/detail/base/security/secret_file.hpp>
+#include <understudy/options/cluster_key.hpp>
 
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>

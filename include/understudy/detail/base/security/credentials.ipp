@@ -3,9 +3,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/options/credentials.hpp>
 #include <understudy/detail/base/security/file_changes.hpp>
 #include <understudy/detail/base/security/tls_context.hpp>
+#include <understudy/options/credentials.hpp>
 
 #include <algorithm>
 #include <memory>

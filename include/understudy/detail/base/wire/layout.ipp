@@ -7,11 +7,11 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/deep_stack.hpp>
-#include <understudy/wire/codec.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/base/wire/layout_comparison.hpp>
 #include <understudy/detail/base/wire/layout_tracer.hpp>
 #include <understudy/detail/base/wire/layout_tree.hpp>
+#include <understudy/wire/codec.hpp>
 
 #include <algorithm>
 #include <cstddef>

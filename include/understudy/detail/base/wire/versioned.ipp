@@ -4,8 +4,8 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
-#include <understudy/wire/codec.hpp>
 #include <understudy/detail/base/wire/partial_types.hpp>
+#include <understudy/wire/codec.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstddef>

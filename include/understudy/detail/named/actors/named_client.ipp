@@ -4,17 +4,17 @@
 /// \file
 /// Runs the `mail::sender` and the `name_reader` of a node or client, and offers them to actors.
 
-#include <understudy/detail/structures/leases/lease_keeper.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/fresh_seed.hpp>
-#include <understudy/detail/structures/polling/actor/driving_actor.hpp>
+#include <understudy/detail/named/actors/host_link.hpp>
+#include <understudy/detail/named/mailboxes/stored_kinds.hpp>
 #include <understudy/detail/named/sender/name_reader.hpp>
 #include <understudy/detail/named/sender/reader_check.hpp>
 #include <understudy/detail/named/sender/sender.hpp>
-#include <understudy/detail/named/actors/host_link.hpp>
+#include <understudy/detail/structures/leases/lease_keeper.hpp>
+#include <understudy/detail/structures/polling/actor/driving_actor.hpp>
 #include <understudy/named/named_client.hpp>
 #include <understudy/status/events.hpp>
-#include <understudy/detail/named/mailboxes/stored_kinds.hpp>
 
 #include <algorithm>
 #include <chrono>

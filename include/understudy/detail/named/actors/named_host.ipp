@@ -4,17 +4,17 @@
 /// \file
 /// Runs a `mail::host` as a singleton whose lock is its own lease, which the keeper renews.
 
-#include <understudy/detail/runtime/api/node_guests.hpp>
-#include <understudy/detail/runtime/api/own_threads.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/detail/structures/polling/actor/driving_actor.hpp>
+#include <understudy/detail/cluster/replica/state_checks.hpp>
 #include <understudy/detail/named/actors/actor_activation.hpp>
 #include <understudy/detail/named/actors/handler_calls.ipp>
-#include <understudy/detail/named/host/host.hpp>
 #include <understudy/detail/named/actors/host_terms.hpp>
-#include <understudy/named/named_host.hpp>
-#include <understudy/detail/cluster/replica/state_checks.hpp>
+#include <understudy/detail/named/host/host.hpp>
 #include <understudy/detail/named/mailboxes/stored_kinds.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
+#include <understudy/detail/runtime/api/own_threads.hpp>
+#include <understudy/detail/structures/polling/actor/driving_actor.hpp>
+#include <understudy/named/named_host.hpp>
 
 #include <algorithm>
 #include <atomic>

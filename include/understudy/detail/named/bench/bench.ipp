@@ -7,13 +7,13 @@
 
 #include <understudy/detail/base/core/caller_texts.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/named/bench.hpp>
+#include <understudy/detail/named/actors/named_host.ipp>
 #include <understudy/detail/named/bench/bench_front.hpp>
 #include <understudy/detail/named/bench/bench_host.hpp>
 #include <understudy/detail/named/bench/bench_system.hpp>
 #include <understudy/detail/named/sender/name_reader.hpp>
 #include <understudy/detail/named/sender/sender.hpp>
-#include <understudy/detail/named/actors/named_host.ipp>
+#include <understudy/named/bench.hpp>
 
 #include <algorithm>
 #include <cstdint>

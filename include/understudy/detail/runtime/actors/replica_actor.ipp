@@ -7,12 +7,12 @@
 /// An application may derive its own keeper from this actor. So api/keeper_actor.hpp declares the
 /// class, and only this header includes the replica.
 
+#include <understudy/detail/base/core/tools/polling_rule.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/runtime/actors/shell/keeper_task.hpp>
 #include <understudy/detail/runtime/actors/shell/shell.hpp>
 #include <understudy/detail/runtime/api/keeper_actor.hpp>
-#include <understudy/detail/base/core/tools/polling_rule.hpp>
 #include <understudy/detail/runtime/recovery/sum_file.hpp>
-#include <understudy/detail/cluster/replica/replica.hpp>
 
 #include <memory>
 #include <thread>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/api/caf_errors.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/coded_reason.hpp>
 
 #include <cstdint>
 #include <string>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/runtime/api/member_route.hpp>
 #include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/runtime/api/member_route.hpp>
 
 #include <cstdint>
 #include <utility>

@@ -4,8 +4,8 @@
 /// \file
 /// Reads the options of a node or a client without a service.
 
-#include <understudy/options/config_options.hpp>
 #include <understudy/detail/runtime/command_line/node_option_table.hpp>
+#include <understudy/options/config_options.hpp>
 
 namespace understudy {
 

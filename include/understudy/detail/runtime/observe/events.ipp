@@ -3,8 +3,8 @@
 
 #include <understudy/detail/base/core/member_name.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/status/events.hpp>
 #include <understudy/detail/runtime/observe/stderr_lines.hpp>
+#include <understudy/status/events.hpp>
 
 #include <cstdint>
 #include <ostream>

@@ -3,12 +3,12 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
-#include <understudy/storage/remains.hpp>
-#include <understudy/detail/runtime/recovery/sum_file.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/cluster/storage/service_mark.hpp>
 #include <understudy/detail/cluster/storage/store_recovery.hpp>
+#include <understudy/detail/runtime/recovery/sum_file.hpp>
+#include <understudy/storage/remains.hpp>
 
 #include <cstddef>
 #include <filesystem>

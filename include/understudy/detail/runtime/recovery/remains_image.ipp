@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/base/core/descriptor.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/runtime/recovery/remains_decoder.hpp>
 #include <understudy/detail/runtime/recovery/remains_draft.hpp>
 #include <understudy/detail/runtime/recovery/remains_encoder.hpp>
 #include <understudy/storage/remains_image.hpp>
-#include <understudy/detail/cluster/storage/posix_directory.hpp>
-#include <understudy/detail/base/wire/archive.hpp>
 
 #include <fcntl.h>
 

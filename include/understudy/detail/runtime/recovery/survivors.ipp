@@ -5,9 +5,9 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/raft_core/quorum.hpp>
 #include <understudy/storage/survivors.hpp>
-#include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <algorithm>
 #include <cstddef>

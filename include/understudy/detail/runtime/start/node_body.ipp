@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/notices.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/runtime/actors/node_actors.hpp>
 #include <understudy/detail/runtime/actors/shell/answer_async.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
@@ -12,9 +15,6 @@
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/runtime/api/open_endings.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
-#include <understudy/core/notices.hpp>
-#include <understudy/detail/engine/membership_monitor/monitor.hpp>
-#include <understudy/detail/engine/raft_core/core.hpp>
 
 #include <algorithm>
 #include <atomic>

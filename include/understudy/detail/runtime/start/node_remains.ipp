@@ -4,6 +4,8 @@
 /// \file
 /// Takes the remains of a running node, without delaying its raft core.
 
+#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/runtime/actors/node_actors.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
 #include <understudy/detail/runtime/actors/shell/message_types.hpp>
@@ -11,11 +13,9 @@
 #include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/detail/runtime/api/own_threads.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
-#include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/runtime/recovery/backup.hpp>
 #include <understudy/detail/runtime/recovery/core_remains.hpp>
 #include <understudy/detail/runtime/recovery/sum_file.hpp>
-#include <understudy/detail/base/wire/watch.hpp>
 
 #include <chrono>
 #include <functional>

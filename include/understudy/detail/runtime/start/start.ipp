@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/cluster/storage/log_writer.hpp>
+#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
+#include <understudy/detail/cluster/storage/store_reader.hpp>
+#include <understudy/detail/engine/listener_puller/puller.hpp>
+#include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/engine/request_forwarder/client.hpp>
+#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
 #include <understudy/detail/runtime/actors/core_actor.hpp>
 #include <understudy/detail/runtime/actors/forwarder_actor.hpp>
 #include <understudy/detail/runtime/actors/log_writer_actor.hpp>
@@ -16,24 +28,12 @@
 #include <understudy/detail/runtime/actors/shell/shell.hpp>
 #include <understudy/detail/runtime/actors/shell/workplace.hpp>
 #include <understudy/detail/runtime/api/start.hpp>
-#include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/tools/file_budget.hpp>
-#include <understudy/detail/base/core/tools/system_calls.hpp>
-#include <understudy/detail/engine/request_forwarder/client.hpp>
-#include <understudy/detail/engine/request_forwarder/forwarder.hpp>
-#include <understudy/detail/engine/listener_puller/puller.hpp>
-#include <understudy/detail/engine/membership_monitor/monitor.hpp>
 #include <understudy/detail/runtime/parts/part_checks.hpp>
-#include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/runtime/recovery/directory_keeper.hpp>
-#include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/runtime/start/node_start.hpp>
 #include <understudy/detail/runtime/start/start_backup.hpp>
-#include <understudy/storage/any_store.hpp>
-#include <understudy/detail/cluster/storage/log_writer.hpp>
-#include <understudy/detail/cluster/storage/snapshot_writer.hpp>
-#include <understudy/detail/cluster/storage/store_reader.hpp>
 #include <understudy/detail/runtime/timing/profiles.hpp>
+#include <understudy/storage/any_store.hpp>
 
 #include <algorithm>
 #include <chrono>

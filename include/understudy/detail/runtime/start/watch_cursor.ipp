@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/api/watch_cursor.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/runtime/actors/shell/answer_async.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
 #include <understudy/detail/runtime/actors/shell/incarnations.hpp>
 #include <understudy/detail/runtime/actors/shell/message_types.hpp>
 #include <understudy/detail/runtime/actors/shell/node_context.hpp>
 #include <understudy/detail/runtime/actors/shell/workplace.hpp>
-#include <understudy/api/watch_cursor.hpp>
-#include <understudy/detail/base/wire/members.hpp>
-#include <understudy/detail/base/wire/watch.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -3,9 +3,9 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/status/metric.hpp>
 #include <understudy/detail/runtime/observe/metric_check.hpp>
 #include <understudy/detail/runtime/observe/metric_text.hpp>
+#include <understudy/status/metric.hpp>
 #include <understudy/status/metric_table.hpp>
 #include <understudy/status/node_metrics.hpp>
 #include <understudy/status/status.hpp>

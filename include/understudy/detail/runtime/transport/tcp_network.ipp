@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/runtime/actors/shell/network.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
-#include <understudy/status/events.hpp>
+#include <understudy/detail/base/security/tls_context.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/cluster/protocol/introduction.hpp>
 #include <understudy/detail/cluster/protocol/start_report.hpp>
 #include <understudy/detail/cluster/protocol/switchboard.hpp>
-#include <understudy/detail/base/security/tls_context.hpp>
+#include <understudy/detail/runtime/actors/shell/network.hpp>
 #include <understudy/detail/runtime/transport/event_loop.hpp>
 #include <understudy/detail/runtime/transport/exchange.hpp>
 #include <understudy/detail/runtime/transport/link.hpp>
 #include <understudy/detail/runtime/transport/pausing_doorman.hpp>
-#include <understudy/options/tcp_network.hpp>
 #include <understudy/detail/runtime/transport/tcp_setup.hpp>
+#include <understudy/options/tcp_network.hpp>
+#include <understudy/status/events.hpp>
 
 #include <caf/io/broker.hpp>
 #include <caf/io/middleman.hpp>

@@ -4,6 +4,10 @@
 //
 // The table of all admin requests, after the functions that serve them.
 
+#include <understudy/api/rescue.hpp>
+#include <understudy/core/roster_change.hpp>
+#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/runtime/status/open_steps.hpp>
 #include <understudy/detail/service/admin/admin_call.hpp>
 #include <understudy/detail/service/admin/admin_events.hpp>
 #include <understudy/detail/service/admin/admin_json.hpp>
@@ -11,12 +15,8 @@
 #include <understudy/detail/service/admin/member_names.hpp>
 #include <understudy/detail/service/admin/remains_answer.hpp>
 #include <understudy/detail/service/admin/status_json.hpp>
-#include <understudy/api/rescue.hpp>
-#include <understudy/core/roster_change.hpp>
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/status/forecast.hpp>
-#include <understudy/detail/runtime/status/open_steps.hpp>
 
 #include <nlohmann/json.hpp>
 

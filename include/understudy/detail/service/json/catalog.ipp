@@ -7,11 +7,11 @@
 #include <understudy/detail/base/core/nearest_name.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/schema.hpp>
 #include <understudy/detail/service/json/structure_rules.hpp>
-#include <understudy/detail/base/wire/request.hpp>
 
 #include <algorithm>
 #include <array>

@@ -4,17 +4,17 @@
 /// \file
 /// Implements `admin_port`.
 
-#include <understudy/detail/service/admin/leave_wish.hpp>
-#include <understudy/detail/service/admin/load_state.hpp>
-#include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/runtime/api/result_slot.hpp>
+#include <understudy/detail/service/admin/leave_wish.hpp>
+#include <understudy/detail/service/admin/load_state.hpp>
 #include <understudy/detail/service/http/common_headers.hpp>
 #include <understudy/detail/service/http/guarded_port.hpp>
 #include <understudy/detail/service/http/port_checks.hpp>
 #include <understudy/detail/service/json/obscure_parts.hpp>
-#include <understudy/service/admin_port.hpp>
 #include <understudy/detail/service/process/served_node.hpp>
+#include <understudy/service/admin_port.hpp>
 
 #include <algorithm>
 #include <cstddef>

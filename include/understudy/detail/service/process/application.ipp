@@ -5,17 +5,17 @@
 /// Implements `run_service` and `start_service`. Reads the command line, and verifies a backup or
 /// runs the process.
 
-#include <understudy/detail/service/admin/exit_code.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/base/wire/polymorphic.hpp>
 #include <understudy/detail/runtime/recovery/piped_backup.hpp>
 #include <understudy/detail/runtime/recovery/rebuild.hpp>
+#include <understudy/detail/service/admin/exit_code.hpp>
 #include <understudy/detail/service/process/crash_reporter.hpp>
 #include <understudy/detail/service/process/data_place.hpp>
 #include <understudy/detail/service/process/process.hpp>
-#include <understudy/service/service_options.hpp>
 #include <understudy/options/tcp_network.hpp>
-#include <understudy/detail/base/wire/polymorphic.hpp>
+#include <understudy/service/service_options.hpp>
 
 #include <sys/resource.h>
 #include <unistd.h>

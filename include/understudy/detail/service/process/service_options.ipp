@@ -4,11 +4,11 @@
 /// \file
 /// The options that a service adds to those of its node, and their checks.
 
+#include <understudy/detail/runtime/command_line/node_option_table.hpp>
 #include <understudy/detail/service/http/port_checks.hpp>
 #include <understudy/detail/service/process/config_check.hpp>
 #include <understudy/detail/service/process/data_place.hpp>
 #include <understudy/service/service_options.hpp>
-#include <understudy/detail/runtime/command_line/node_option_table.hpp>
 
 #include <filesystem>
 

@@ -4,14 +4,14 @@
 /// \file
 /// Runs the waits and the leases for one structure of one node or client, in the keeper's thread.
 
-#include <understudy/detail/runtime/api/open_endings.hpp>
 #include <understudy/api/watch_cursor.hpp>
-#include <understudy/detail/structures/leases/lease_clock.hpp>
-#include <understudy/detail/structures/leases/lease_handler.hpp>
-#include <understudy/detail/structures/leases/lease_keeper.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/fresh_seed.hpp>
+#include <understudy/detail/runtime/api/open_endings.hpp>
+#include <understudy/detail/structures/leases/lease_clock.hpp>
+#include <understudy/detail/structures/leases/lease_handler.hpp>
+#include <understudy/detail/structures/leases/lease_keeper.hpp>
 #include <understudy/structures/contender_pool.hpp>
 
 #include <atomic>

@@ -5,16 +5,16 @@
 /// Runs the `singleton_runner` of one node in the keeper's thread.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/detail/runtime/api/mistakes.hpp>
-#include <understudy/detail/runtime/api/side_thread.hpp>
-#include <understudy/detail/structures/leases/lease_clock.hpp>
-#include <understudy/detail/structures/leases/lease_handler.ipp>
 #include <understudy/coordination/singleton.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/status/events.hpp>
+#include <understudy/detail/runtime/api/mistakes.hpp>
+#include <understudy/detail/runtime/api/side_thread.hpp>
+#include <understudy/detail/structures/leases/lease_clock.hpp>
+#include <understudy/detail/structures/leases/lease_handler.ipp>
 #include <understudy/detail/structures/tables/singleton_runner.hpp>
+#include <understudy/status/events.hpp>
 
 #include <atomic>
 #include <exception>

@@ -10,10 +10,10 @@
 #include <understudy/detail/cluster/replica/unused_fields.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
 #include <understudy/detail/cluster/storage/image_stream.hpp>
-#include <understudy/testing/compatibility.hpp>
 #include <understudy/detail/testing/releases/hex.hpp>
 #include <understudy/detail/testing/releases/kinds_comparison.hpp>
 #include <understudy/detail/testing/releases/release_file.hpp>
+#include <understudy/testing/compatibility.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/core/text_file.hpp>
 #include <understudy/detail/base/core/nearest_name.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/core/text_file.hpp>
-#include <understudy/testing/play.hpp>
 #include <understudy/detail/testing/scripts/script.hpp>
 #include <understudy/detail/testing/scripts/script_commands.hpp>
 #include <understudy/detail/testing/scripts/script_shows.hpp>
 #include <understudy/detail/testing/scripts/script_state.hpp>
 #include <understudy/detail/testing/scripts/script_words.hpp>
+#include <understudy/testing/play.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
+#include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/testing/simulator/rehearsal.hpp>
 #include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 #include <understudy/detail/testing/simulator/simulated_run.hpp>

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/testing/simulator/run_failed.hpp>
-#include <understudy/testing/sweep.hpp>
 #include <understudy/detail/testing/sweeps/random_run.hpp>
 #include <understudy/detail/testing/sweeps/run_plan.hpp>
 #include <understudy/detail/testing/sweeps/run_summary.hpp>
+#include <understudy/testing/simulator/run_failed.hpp>
+#include <understudy/testing/sweep.hpp>
 
 #include <atomic>
 #include <chrono>

@@ -7,20 +7,20 @@
 #include <understudy/detail/base/core/causes.hpp>
 #include <understudy/detail/base/core/passing_refusal.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/detail/structures/tables/before_switch.hpp>
-#include <understudy/structures/checks.hpp>
-#include <understudy/structures/mailboxes.hpp>
 #include <understudy/detail/named/mailboxes/host_rules.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
-#include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/detail/named/mailboxes/kind_census.hpp>
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/detail/named/mailboxes/name_rules.hpp>
 #include <understudy/detail/named/mailboxes/repair_rules.hpp>
-#include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/detail/named/mailboxes/run_rules.hpp>
 #include <understudy/detail/named/mailboxes/send_rules.hpp>
 #include <understudy/detail/named/mailboxes/work_finder.hpp>
+#include <understudy/detail/structures/tables/before_switch.hpp>
+#include <understudy/structures/checks.hpp>
+#include <understudy/structures/mailboxes.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
+#include <understudy/structures/mailboxes/requests.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -4,6 +4,7 @@
 /// \file
 /// Starts the actors that run parts. Each has its own thread, because a part may block.
 
+#include <understudy/api/parts.hpp>
 #include <understudy/detail/runtime/actors/forwarder_actor.hpp>
 #include <understudy/detail/runtime/actors/monitor_actor.hpp>
 #include <understudy/detail/runtime/actors/parts/bounded_mailbox.hpp>
@@ -12,7 +13,6 @@
 #include <understudy/detail/runtime/actors/shell/shell.hpp>
 #include <understudy/detail/runtime/actors/shell/workplace.hpp>
 #include <understudy/detail/runtime/api/node_body.hpp>
-#include <understudy/api/parts.hpp>
 #include <understudy/detail/runtime/parts/added_part.hpp>
 #include <understudy/detail/runtime/parts/with_part.hpp>
 #include <understudy/detail/runtime/status/report.hpp>

@@ -4,8 +4,8 @@
 /// \file
 /// Compiles the client and the messages of the queue for strings.
 
-#include <understudy/detail/runtime/api/message_code.ipp>
 #include <understudy/coordination/queue_client.hpp>
+#include <understudy/detail/runtime/api/message_code.ipp>
 
 #ifdef UNDERSTUDY_COMPILED
 namespace understudy::structures::detail {

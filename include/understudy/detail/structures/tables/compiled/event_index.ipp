@@ -5,8 +5,8 @@
 /// Implements `event_index`.
 
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/structures/checks.hpp>
 #include <understudy/detail/structures/tables/event_index.hpp>
+#include <understudy/structures/checks.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -6,9 +6,9 @@
 
 #include <understudy/api/public_messages.hpp>
 #include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/structures/topics/feed/subscribers.hpp>
 #include <understudy/status/events.hpp>
-#include <understudy/detail/cluster/replica/thrown_by.hpp>
 
 #include <functional>
 #include <memory>

@@ -4,13 +4,13 @@
 /// \file
 /// Runs the `topic_reader` of a node or client in a thread of its own, while it has subscribers.
 
-#include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/shared_for.hpp>
+#include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/runtime/api/node_guests.hpp>
+#include <understudy/detail/structures/polling/actor/driving_actor.hpp>
 #include <understudy/detail/structures/topics/feed/topic_feed.hpp>
 #include <understudy/detail/structures/topics/topic_reader.hpp>
-#include <understudy/detail/structures/polling/actor/driving_actor.hpp>
-#include <understudy/detail/base/wire/members.hpp>
 
 #include <atomic>
 #include <cstdint>
