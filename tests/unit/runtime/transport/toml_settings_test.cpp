@@ -73,4 +73,12 @@ TEST_CASE("a key with very many groups or brackets is refused, but a long list i
   CHECK(toml_settings("a = [" + list + ']', "f"));
 }
 
+TEST_CASE("a file may have 500 keys, and the banners of its comments do not count") {
+  std::string text;
+  for (int i = 0; i < 500; ++i)
+    text += "key" + std::to_string(i) + " = 1 # ====\n";
+  CHECK(toml_settings("# " + std::string(1'000, '=') + '\n' + text, "f"));
+  CHECK(parsed(text + "more = 1").starts_with("f:501: a file may have 500 keys"));
+}
+
 } // namespace toml_settings_test

@@ -57,12 +57,16 @@ namespace understudy::detail {
                                                                          const std::string& path) {
   const auto place = [&](std::size_t line) { return path + ':' + std::to_string(line); };
   constexpr std::size_t marks_max = 500; // far more overflow the stack of toml11, or take minutes
-  for (std::size_t line = 1, dots = 0, marks = 0; const char c : text) {
+  bool is_comment = false; // or behind a # in quotes, so brackets and dots still count
+  for (std::size_t line = 1, dots = 0, keys = 0, brackets = 0; const char c : text) {
     line += c == '\n' ? 1 : 0;
+    is_comment = c == '#' || (is_comment && c != '\n');
     dots = c == '\n' || c == ',' ? 0 : dots + (c == '.' ? 1 : 0);
-    if (marks += c == '=' || c == '[' || c == '{' ? 1 : 0; std::max(dots, marks) > marks_max)
+    keys += c == '=' && !is_comment ? 1 : 0;
+    if (brackets += c == '[' || c == '{' ? 1 : 0; std::max({dots, keys, brackets}) > marks_max)
       return fail(errc::invalid_option,
-                  place(line) + ": a file may have 500 of = [ {, and a key or a value 500 dots");
+                  place(line)
+                      + ": a file may have 500 keys and 500 opening brackets, and a key 500 dots");
   }
   toml::value file;
   try {
