@@ -529,7 +529,7 @@ TEST_CASE_FIXTURE(fixture, "SEC3: with a key, those who have it talk, and nobody
 }
 
 TEST_CASE("SEC5: half of the files that a process may open are left to it") {
-  protocol::switchboard_options limits;
+  protocol::switchboard_inputs limits;
   detail::leave_room_for_files(limits, 1'024);
   CHECK(limits.connections_max == 512);
   CHECK(limits.strangers_max == 128);
