@@ -4,7 +4,10 @@
 set(understudy_inline_headers ${understudy_pure_headers} ${understudy_caf_headers})
 list(FILTER understudy_inline_headers EXCLUDE REGEX "^understudy/engine")
 set(understudy_every_header "${CMAKE_CURRENT_BINARY_DIR}/odr/every_header.hpp")
-understudy_include_all("${understudy_every_header}" ${understudy_inline_headers})
+# The public headers come first, as in a program. They include their definitions at their ends.
+set(public ${understudy_inline_headers})
+list(FILTER public EXCLUDE REGEX "/detail/")
+understudy_include_all("${understudy_every_header}" ${public} ${understudy_inline_headers})
 
 # The target headers_alone checks that every header compiles on its own, without the engine headers.
 # The headers of the top folder also compile with them.

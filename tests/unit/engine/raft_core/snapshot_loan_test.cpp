@@ -136,7 +136,7 @@ TEST_CASE("a leader that cannot write a snapshot refuses a new version of the st
 TEST_CASE("a node asks for a snapshot only once it has a configuration") {
   core_state state{{1}, {}, 1};
   const pull_intake intake{state.options};
-  detail::snapshot_loan loan;
+  understudy::detail::snapshot_loan loan;
   outbox out;
   loan.retry(state, intake, out);
   CHECK(out.letters.empty());
