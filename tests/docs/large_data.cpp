@@ -2,8 +2,8 @@
 //
 // The state machine of docs/developing/state-machines.md.
 
-#include <understudy/core/cow_map.hpp>
 #include <understudy/machine.hpp>
+#include <understudy/understudy.hpp>
 
 #include <string>
 
