@@ -241,7 +241,11 @@ build_types::check_clocks(const recorded_layout* stored) const {
   if (!stored || overrides || std::ranges::includes(recorded, own))
     return first_lines(own) + why + ", in a new field";
   std::erase_if(own, [&](const std::string& one) { return recorded.contains(one); });
-  return fail(errc::version_unsupported, first_lines(own) + why);
+  return fail(errc::version_unsupported,
+              first_lines(own) + why
+                  + (recorded.empty()
+                         ? ""
+                         : ". If you have renamed a field, start once with --accept-types"));
 }
 
 UNDERSTUDY_SEAM std::multimap<std::uint32_t, std::string> build_types::marks() const {

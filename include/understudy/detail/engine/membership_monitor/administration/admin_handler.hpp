@@ -198,8 +198,12 @@ public:
     if (!why_no_switch_.empty()
         && (std::holds_alternative<use_machine_version>(what)
             || std::holds_alternative<use_protocol_version>(what)))
-      return answer(from, id,
-                    fail(errc::rejected, why_no_switch_ + ": first replace the wrong member"), s);
+      return answer(
+          from, id,
+          fail(errc::rejected, why_no_switch_
+                                   + ": first replace the wrong member. If only an order or a "
+                                     "cache differs, start the leader with --accept-replay"),
+          s);
     complete_versions(what, *s.view.newest.content);
     if (auto good = judge(what, from, s.self, *s.view.newest.content); !good)
       return answer(from, id, tl::unexpected{good.error()}, s);

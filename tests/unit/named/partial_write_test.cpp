@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: BSL-1.0
+#include <understudy/named.hpp>
+#include <understudy/structures/combined.hpp>
+#include <understudy/structures/map.hpp>
+
+#include <doctest/doctest.h>
+
+#include "unit/structures/leases/support/small_cluster.hpp"
+
+#include <string_view>
+
+namespace partial_write_test {
+
+using namespace coordination_support;
+using namespace understudy::structures;
+
+struct old_note {
+  int text = 0;
+};
+struct new_note {
+  int text = 0;
+  int color = 7;
+  using added = added_fields<2, &new_note::color>;
+};
+
+struct board {
+  static constexpr std::string_view kind_name = "board";
+  struct pin {
+    old_note note = {};
+  };
+  using messages = commands<pin>;
+};
+
+using note_map = understudy::structures::map<int, old_note>;
+struct notes : as_member<1, note_map> {};
+struct boards : as_member<2, mailboxes> {};
+struct office : combined<office, notes, boards> {};
+
+} // namespace partial_write_test
+
+UNDERSTUDY_MESSAGES_OF(partial_write_test_messages, partial_write_test::office,
+                       partial_write_test::board)
+
+namespace partial_write_test {
+
+TEST_CASE_FIXTURE(small_cluster<office>,
+                  "a client that has skipped a newer field cannot erase it") {
+  const auto client = add_client();
+  const named_client names{system, client.member<boards>()};
+  REQUIRE(got(client.member<notes>().submit(note_map::put{1, {5}})));
+  REQUIRE(got(names.send<board>("a", board::pin{})));
+
+  const auto newer = wire::encode_layered(new_note{6});
+  const auto read = wire::decode_layered<old_note>(newer.view(), "reply").value();
+  CHECK_FALSE(got(client.member<notes>().submit(note_map::put{1, read})));
+  CHECK_FALSE(got(names.send<board>("a", board::pin{read})));
+
+  CHECK(got(client.member<notes>().query(note_map::get{1})).value().value().value.text == 5);
+  CHECK(got(client.member<boards>().query(mailboxes::get_usage{})).value().waiting == 1);
+}
+
+} // namespace partial_write_test
