@@ -13,6 +13,7 @@
 #include <understudy/detail/named/actors/handler_calls.ipp>
 #include <understudy/detail/named/actors/named_client.ipp>
 #include <understudy/detail/named/actors/named_host.ipp>
+#include <understudy/detail/named/actors/serving_state.ipp>
 #include <understudy/detail/named/bench/bench.ipp>
 #include <understudy/detail/runtime/actors/parts/parts.ipp>
 #include <understudy/detail/runtime/actors/replica_actor.ipp>

@@ -231,6 +231,10 @@ template <class M> struct combination;
 template <class R, class M> inline constexpr bool is_member_command = false;
 template <class R, class M> inline constexpr bool is_member_query = false;
 
+/// True if the engine has the code of `M`: see `UNDERSTUDY_COMPILED_MACHINE`. The engine also
+/// checks its requirements, which would take a tenth of the time of each file with named actors.
+template <class M> inline constexpr bool is_compiled = false;
+
 } // namespace detail
 
 /// `M::commands` lists different types, each with a `reply`, that can be sent.
@@ -278,7 +282,7 @@ concept single_machine
 
 /// An application that a cluster can replicate.
 template <class M>
-concept state_machine = combined_machine<M> || single_machine<M>;
+concept state_machine = combined_machine<M> || detail::is_compiled<M> || single_machine<M>;
 
 /// `Tag` names a member of the combined machine `M`.
 template <class Tag, class M>

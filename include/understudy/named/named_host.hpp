@@ -7,7 +7,6 @@
 #include <understudy/api/caller.hpp>
 #include <understudy/coordination/singleton.hpp>
 #include <understudy/detail/base/core/seam.hpp>
-#include <understudy/detail/named/actors/kind_counts.hpp>
 #include <understudy/named/named_self.hpp>
 #include <understudy/status/events.hpp>
 #include <understudy/status/metric.hpp>
@@ -18,6 +17,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <typeinfo>
@@ -27,6 +27,9 @@
 namespace understudy::structures {
 
 namespace detail {
+
+class kind_counts;
+using counts_by_kind = std::map<std::string, std::shared_ptr<const kind_counts>>;
 
 /// Stands for 5 s, or for the `stop_limit` of a service. It differs from an explicit 5 s.
 inline constexpr interval stop_limit_default = std::chrono::seconds{5} + interval{1};
@@ -114,15 +117,10 @@ public:
       : singleton{std::move(part)}, counts_{std::move(counts)}, kept_{std::move(kept)} {}
 
   /// Returns the number of actors that run here.
-  [[nodiscard]] std::size_t actors() const {
-    std::size_t sum = 0;
-    for (const auto& one : counts_)
-      sum += one.second->actors;
-    return sum;
-  }
+  [[nodiscard]] std::size_t actors() const;
 
   /// `service::keep` adds these metrics to those of the node.
-  [[nodiscard]] std::vector<metric> metrics() const { return detail::host_metrics(counts_); }
+  [[nodiscard]] std::vector<metric> metrics() const;
 
 private:
   detail::counts_by_kind counts_;

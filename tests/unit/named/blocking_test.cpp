@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/detail/named/actors/blocking_pool.hpp>
+#include <understudy/detail/named/actors/kind_counts.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/named.hpp>
 #include <understudy/named/bench.hpp>

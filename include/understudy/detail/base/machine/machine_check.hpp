@@ -194,7 +194,9 @@ template <class K>
 
 /// Fails to compile, with the reason, unless `M` is a `state_machine`.
 template <class M> constexpr bool explain_machine() {
-  if constexpr (!requires { typename M::commands; }) {
+  if constexpr (detail::is_compiled<M>) {
+    return true;
+  } else if constexpr (!requires { typename M::commands; }) {
     static_assert(
         detail::never<M>,
         "the state machine lists no commands: add `using commands = understudy::commands<...>;`");

@@ -254,9 +254,6 @@ void list_requests(List<Rs...>, wire::detail::layout_writer& to,
   to.close();
 }
 
-/// True if the engine has the code of `M`: see `UNDERSTUDY_COMPILED_MACHINE`.
-template <class M> inline constexpr bool is_compiled = false;
-
 template <class M, class C> struct command_function {
   typename C::reply (*call)(M&, const C&, const applied_at&) = apply_to<M, C>;
 };
@@ -300,6 +297,8 @@ template <class M> struct machine_code {
 };
 
 template <class M> const machine_kind& machine_code<M>::kind() {
+  if constexpr (is_compiled<M>)
+    static_assert(single_machine<M>, "`state_machine` relies on this check by the engine");
   static const machine_kind described = describe_kind<M>();
   return described;
 }

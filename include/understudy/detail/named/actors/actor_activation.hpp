@@ -7,6 +7,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/detail/named/actors/blocking_pool.hpp>
+#include <understudy/detail/named/actors/kind_counts.hpp>
 #include <understudy/detail/named/actors/open_calls.hpp>
 #include <understudy/detail/named/actors/serving_actor.hpp>
 #include <understudy/detail/named/host/host_driver.hpp>

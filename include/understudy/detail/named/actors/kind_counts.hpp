@@ -53,9 +53,8 @@ private:
   attempts all_;
 };
 
-using counts_by_kind = std::map<std::string, std::shared_ptr<const kind_counts>>;
-
-[[nodiscard]] inline std::vector<metric> host_metrics(const counts_by_kind& kinds) {
+[[nodiscard]] inline std::vector<metric>
+host_metrics(const std::map<std::string, std::shared_ptr<const kind_counts>>& kinds) {
   using enum metric_kind;
   metric actors{"understudy_named_actors{kind}", gauge, "actors",
                 "named actors that run in this process"};

@@ -9,6 +9,7 @@
 #include <understudy/detail/named/actors/actor_activation.hpp>
 #include <understudy/detail/named/actors/handler_calls.ipp>
 #include <understudy/detail/named/actors/host_terms.hpp>
+#include <understudy/detail/named/actors/kind_counts.hpp>
 #include <understudy/detail/named/host/host.hpp>
 #include <understudy/detail/named/mailboxes/stored_kinds.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
@@ -483,6 +484,17 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   for (const auto& [name, one] : plan->kinds)
     counts[name] = one.counts;
   return named_host{std::move(part), std::move(counts), stopper};
+}
+
+UNDERSTUDY_SEAM std::size_t named_host::actors() const {
+  std::size_t sum = 0;
+  for (const auto& one : counts_)
+    sum += one.second->actors;
+  return sum;
+}
+
+UNDERSTUDY_SEAM std::vector<metric> named_host::metrics() const {
+  return detail::host_metrics(counts_);
 }
 
 } // namespace understudy::structures

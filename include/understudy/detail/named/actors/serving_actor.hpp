@@ -14,7 +14,6 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
 #include <understudy/detail/base/core/service_name.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
@@ -92,34 +91,15 @@ class serving_state {
 public:
   virtual ~serving_state() = default;
 
-  void start(const std::optional<mail::payload>& stored) {
-    load(stored);
-    stored_ = stored ? *stored : save();
-  }
+  void start(const std::optional<mail::payload>& stored);
 
-  void begin_run(mail::timed_work first) {
-    report_stray_change();
-    run_ = {.began = self->clock().now()};
-    if (!first.followers.empty() && !link->may_wait(first))
-      run_.followers = std::move(first.followers);
-    begin(first, run_.began);
-  }
+  void begin_run(mail::timed_work first);
 
   /// Returns the effects of the current message. Without one, it ends the actor and returns null.
-  [[nodiscard]] mail::timed_result* effects_of(const std::string& function) {
-    if (!effects)
-      self->quit(
-          as_caf_error({errc::rejected, "it has called " + function + " without a message"}));
-    return effects ? &*effects : nullptr;
-  }
+  [[nodiscard]] mail::timed_result* effects_of(const std::string& function);
 
   /// Outside of a message, it remembers the state, and looks for a change after the running task.
-  void note_access() {
-    if (effects || before_access_ || !has_behavior)
-      return;
-    before_access_ = save().data;
-    post_from_outside(forget_type(self->ctrl()), actor_task{[this] { report_stray_change(); }});
-  }
+  void note_access();
 
   /// Returns `use(value)`, with the initial values in the fields that are not yet in use. A value
   /// that `leaves` the kinds is a reply or a command.
@@ -132,110 +112,32 @@ public:
   }
 
   /// Replaces the earlier changes of that timer.
-  void change_timer(const std::string& function, mail::timer_change what) {
-    if (auto* all = effects_of(function)) {
-      std::erase_if(all->timers, [&](const auto& one) { return one.key == what.key; });
-      all->timers.push_back(std::move(what));
-    }
-  }
+  void change_timer(const std::string& function, mail::timer_change what);
 
   /// An earlier cancellation stays, because it lets the rhythm begin anew.
-  void set_periodic_timer(const mail::timer_change& what, interval period) {
-    auto* all = effects_of("set_periodic_timer");
-    if (!all)
-      return;
-    if (period <= interval{0} && current.has_journal)
-      current.mistake = "the period of the timer '" + what.key + "' must be above 0";
-    std::erase_if(all->timers, [&](const auto& one) {
-      return one.key == what.key && (one.body || one.is_period() || !current.has_journal);
-    });
-    all->timers.push_back(what);
-    all->timers.push_back({what.key, {}, std::max(period, mail::period_min)});
-  }
+  void set_periodic_timer(const mail::timer_change& what, interval period);
 
-  void send(mail::letter what) {
-    if (current.has_journal && mail::lacks_name(what.to))
-      decide(mail::ending::refused, mail::empty_name_text(what.to));
-    if (auto* all = effects_of("send"))
-      all->letters.push_back(std::move(what));
-  }
+  void send(mail::letter what);
 
-  void submit(expected<bytes> command, const std::type_info* lasting, bool must_be_met) {
-    if (must_be_met && current.has_journal)
-      command = command.map(understudy::detail::command_group::with_condition);
-    if (effects_of("submit"))
-      current.submitted.add(std::move(command), lasting);
-  }
+  void submit(expected<bytes> command, const std::type_info* lasting, bool must_be_met);
 
   /// Only the first decision counts, and `retry_later` overrides only a crash.
-  void decide(mail::ending how, const std::string& reason) {
-    if (!current.decided)
-      current.decided = decided_end{how, reason};
-  }
+  void decide(mail::ending how, const std::string& reason);
 
   /// Without `may_stay_open`, the result follows at once, and makes a report needless.
-  void on_return(bool may_stay_open) {
-    link->clock.leave(self->clock().now());
-    if (effects && (std::exchange(current.is_on_trial, false) || may_stay_open))
-      link->report_step(handler_step::returned);
-  }
+  void on_return(bool may_stay_open);
 
   /// Keeps the current request open, and asks the host for a thread. Returns false if that request
   /// has not come from the mailbox.
-  [[nodiscard]] bool block(std::function<caf::message()> run) {
-    if (!effects || blocked || self->current_sender() != self->ctrl())
-      return false;
-    blocked = {std::move(run), self->make_response_promise()};
-    link->clock.leave(self->clock().now());
-    link->report_step(handler_step::needs_thread);
-    return true;
-  }
+  [[nodiscard]] bool block(std::function<caf::message()> run);
 
-  void succeed(bytes reply) {
-    if (effects->again.is_deferral || current.decided)
-      return end_with(mail::ending::crashed, {});
-    if (!effects->erases)
-      reset_later_fields();
-    if (!current.mistake.empty())
-      return end_with(mail::ending::too_large, current.mistake);
-    auto joined = current.submitted.joined();
-    if (!joined)
-      return end_with(mail::ending::crashed, command_refusal(joined.error().detail));
-    effects->command = std::move(*joined);
-    if (link->acts_outside)
-      effects->again.note_outside_effect();
-    if (effects->erases)
-      start(std::nullopt);
-    else if (auto now = save(); now.data != stored_.data)
-      effects->state = stored_ = std::move(now);
-    effects->reply = std::move(reply);
-    report(std::move(*effects));
-  }
+  void succeed(bytes reply);
 
   /// Discards the changes and the letters. After `retry_later`, a refusal or a crash is a deferral.
-  void end_with(mail::ending how, const std::string& reason) {
-    load(stored_);
-    const auto end = current.decided.value_or(decided_end{how, reason});
-    auto again = effects->again;
-    again.is_deferral = again.is_deferral && end.how != mail::ending::too_large;
-    report({{effects->of, again.is_deferral ? mail::ending::crashed : end.how, bytes{end.reason}},
-            {},
-            again});
-  }
+  void end_with(mail::ending how, const std::string& reason);
 
   /// An error by which CAF reports a missing reply is not the handler's decision.
-  void on_error(const caf::error& why) {
-    const bool is_fault =
-#if UNDERSTUDY_CAF_1
-        why == caf::sec::broken_promise ||
-#endif
-        why == caf::sec::request_receiver_down || why == caf::sec::unexpected_message
-        || why == caf::sec::unexpected_response;
-    if (is_fault)
-      return end_with(mail::ending::crashed, reason_of(why));
-    end_with(mail::ending::refused,
-             understudy::detail::with_code(reason_of(why), as_failure(why).application_code));
-  }
+  void on_error(const caf::error& why);
 
   caf::event_based_actor* self = nullptr;
   std::shared_ptr<host_link> link;
@@ -255,13 +157,7 @@ protected:
   }
 
   /// Returns true if `done`. Otherwise two keys would merge, and the message is set aside.
-  bool note_reset(const expected<void>& done, wire::detail::type_lister* type, std::uint32_t used) {
-    if (done)
-      link->report_reset(type, used);
-    else
-      current.mistake = done.error().detail;
-    return done.has_value();
-  }
+  bool note_reset(const expected<void>& done, wire::detail::type_lister* type, std::uint32_t used);
 
 private:
   // An exception from these functions ends the actor.
@@ -270,59 +166,14 @@ private:
   [[nodiscard]] virtual mail::payload save() const = 0;
   virtual void deliver(const bytes& message) = 0;
 
-  void report_stray_change() {
-    if (const auto before = std::exchange(before_access_, std::nullopt);
-        before && *before != save().data)
-      link->warn(link->name
-                 + " has changed its state without a message, so the change can get "
-                   "lost: keep the message open with a promise, or use a blocking handler");
-  }
+  void report_stray_change();
 
-  void begin(const mail::timed_work& what, instant now) {
-    link->clock.enter(now);
-    current = {what.id,
-               what.salt,
-               what.age + (now - run_.began),
-               what.failures + what.deferrals + 1,
-               what.is_suspect,
-               what.format >= 6,
-               what.read_at};
-    current.caller = what.caller;
-    effects = mail::timed_result{{what.of}};
-    if (current.has_journal)
-      effects->again = mail::retry_terms::of_run(link->number.value);
-    link->type.store(type_in(*link->type_names, what), std::memory_order_relaxed);
-    link->needs_keys.store(false, std::memory_order_relaxed);
-    link->acts_outside.store(false, std::memory_order_relaxed);
-    link->message = what.id.value;
-    link->is_trial.store(what.is_suspect, std::memory_order_relaxed);
-    deliver(what.body);
-  }
+  void begin(const mail::timed_work& what, instant now);
 
-  void report(mail::timed_result what) {
-    effects.reset();
-    current = {};
-    link->message.store(0, std::memory_order_release);
-    if (!continues_after(what)) {
-      run_ = {};
-      return link->report(std::move(what));
-    }
-    const auto now = self->clock().now();
-    link->report_followed(std::move(what), now - link->clock.read(now).began.value_or(now));
-    const auto next = std::move(run_.followers[run_.begun++]);
-    begin(next, now);
-  }
+  void report(mail::timed_result what);
 
   /// A run ends after a `thread_slice`, so it starves no other name, and keeps no slot from moving.
-  [[nodiscard]] bool continues_after(const mail::timed_result& what) {
-    if (run_.begun == run_.followers.size())
-      return false;
-    run_.bytes += what.total_bytes();
-    return (what.how == mail::ending::handled || what.how == mail::ending::refused)
-           && run_.bytes < mail::batch_bytes_max && !link->may_wait(run_.followers[run_.begun])
-           && !link->has_doubted && link->is_held()
-           && self->clock().now() < run_.began + thread_slice;
-  }
+  [[nodiscard]] bool continues_after(const mail::timed_result& what);
 
   open_run run_;
   mail::payload stored_;
@@ -527,3 +378,7 @@ private:
 };
 
 } // namespace understudy::structures::detail
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/detail/named/actors/serving_state.ipp>
+#endif

@@ -4,6 +4,7 @@
 /// \file
 /// Lets the web pages of listed origins read the responses of a port (CORS, in the Fetch standard).
 
+#include <understudy/detail/service/http/port_options.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>
@@ -99,5 +100,13 @@ public:
 private:
   std::vector<std::string> origins_;
 };
+
+/// Returns the origins whose web pages may use a port.
+[[nodiscard]] inline cors_rules origins_of(const port_options& port) {
+  std::vector<std::string> all;
+  for (const auto& url : port.allowed_origins)
+    all.push_back(origin_of(url).value_or(url));
+  return cors_rules{std::move(all)};
+}
 
 } // namespace understudy::web

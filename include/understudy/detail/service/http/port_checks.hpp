@@ -7,6 +7,7 @@
 #include <understudy/core/text_file.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
+#include <understudy/detail/service/http/cors_rules.hpp>
 #include <understudy/detail/service/http/port_options.hpp>
 
 #include <cstddef>

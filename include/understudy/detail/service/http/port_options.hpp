@@ -6,7 +6,6 @@
 
 #include <understudy/detail/base/core/tools/plain_text.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
-#include <understudy/detail/service/http/cors_rules.hpp>
 
 #include <unistd.h>
 
@@ -53,14 +52,6 @@ struct port_options {
   if (place.ends_with(default_port))
     place.resize(place.size() - default_port.size());
   return scheme + place;
-}
-
-/// Returns the origins whose web pages may use a port.
-[[nodiscard]] inline cors_rules origins_of(const port_options& port) {
-  std::vector<std::string> all;
-  for (const auto& url : port.allowed_origins)
-    all.push_back(origin_of(url).value_or(url));
-  return cors_rules{std::move(all)};
 }
 
 /// Returns the URL at which browsers reach a port, in the form of `origin_of`. `own_host` replaces

@@ -5,13 +5,11 @@
 /// The part of a service that belongs to the application, independent of its state machine's type.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/detail/base/core/tools/thread_room.hpp>
 #include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/detail/runtime/api/start.hpp>
 #include <understudy/json/service_description.hpp>
 #include <understudy/status/metric.hpp>
 
-#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <future>
@@ -37,17 +35,7 @@ public:
 
   /// Asks the threads to stop. Another thread calls `then` when all have ended. Call it once, and
   /// after the end of the actors, which may use the kept object.
-  void stop(std::function<void()> then) {
-    joiner_ = start_or_run([this, then = std::move(then)] {
-      for (auto& one : list_())
-        one.request_stop();
-      for (auto& one : list_())
-        if (one.joinable())
-          one.join();
-      have_ended_ = true;
-      then();
-    });
-  }
+  void stop(std::function<void()> then);
 
   [[nodiscard]] bool have_ended() const { return have_ended_; }
 
@@ -78,25 +66,10 @@ public:
   using reader = std::function<std::vector<metric>()>;
 
   /// `read` counts while its object exists.
-  void add(std::weak_ptr<const reader> read) {
-    const std::lock_guard lock{mutex_};
-    std::erase_if(readers_, [](const auto& one) { return one.expired(); });
-    readers_.push_back(std::move(read));
-  }
+  void add(std::weak_ptr<const reader> read);
 
   /// Metrics with one name become one metric.
-  void append_to(std::vector<metric>& all) {
-    const std::lock_guard lock{mutex_};
-    for (const auto& weak : readers_) {
-      const auto read = weak.lock();
-      for (auto& one : read ? (*read)() : std::vector<metric>{}) {
-        if (const auto same = std::ranges::find(all, one.name, &metric::name); same != all.end())
-          same->samples.insert(same->samples.end(), one.samples.begin(), one.samples.end());
-        else
-          all.push_back(std::move(one));
-      }
-    }
-  }
+  void append_to(std::vector<metric>& all);
 
 private:
   std::mutex mutex_;

@@ -7,6 +7,7 @@
 
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/tools/thread_room.hpp>
 #include <understudy/detail/base/wire/polymorphic.hpp>
 #include <understudy/detail/runtime/recovery/piped_backup.hpp>
 #include <understudy/detail/runtime/recovery/rebuild.hpp>
@@ -20,6 +21,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <future>
 #include <iostream>
 #include <memory>
@@ -28,6 +30,37 @@
 #include <utility>
 
 namespace understudy::detail {
+
+UNDERSTUDY_SEAM void kept_threads::stop(std::function<void()> then) {
+  joiner_ = start_or_run([this, then = std::move(then)] {
+    for (auto& one : list_())
+      one.request_stop();
+    for (auto& one : list_())
+      if (one.joinable())
+        one.join();
+    have_ended_ = true;
+    then();
+  });
+}
+
+UNDERSTUDY_SEAM void kept_metrics::add(std::weak_ptr<const reader> read) {
+  const std::lock_guard lock{mutex_};
+  std::erase_if(readers_, [](const auto& one) { return one.expired(); });
+  readers_.push_back(std::move(read));
+}
+
+UNDERSTUDY_SEAM void kept_metrics::append_to(std::vector<metric>& all) {
+  const std::lock_guard lock{mutex_};
+  for (const auto& weak : readers_) {
+    const auto read = weak.lock();
+    for (auto& one : read ? (*read)() : std::vector<metric>{}) {
+      if (const auto same = std::ranges::find(all, one.name, &metric::name); same != all.end())
+        same->samples.insert(same->samples.end(), one.samples.begin(), one.samples.end());
+      else
+        all.push_back(std::move(one));
+    }
+  }
+}
 
 [[nodiscard]] inline int end_with(web::exit_code status, const std::string& complaint) {
   std::cerr << "understudy: " << complaint << '\n';

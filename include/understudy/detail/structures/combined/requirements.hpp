@@ -43,7 +43,7 @@ template <class M, class Tag, std::uint32_t Released> constexpr bool explain_mem
   using machine = typename Tag::machine;
   static_assert(versions::follows || versions::in(version_of<M>) <= version_of<machine>,
                 "a tag or a row names a version above the member's `machine_version`");
-  if constexpr (single_machine<machine>)
+  if constexpr (state_machine<machine> && !combined_machine<machine>)
     static_assert(ends_at<machine>(versions::follows ? version_of<M> : version_of<machine>),
                   "a `since` of the member is above its version: raise `service_version`, or else "
                   "the member's `machine_version`");
