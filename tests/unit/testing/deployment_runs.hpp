@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/testing/sweeps/random_deployment.hpp>
-
 #include <doctest/doctest.h>
 
 #include "support/environment.hpp"
+#include "unit/testing/deployment/random_deployment.hpp"
 
 #include <string>
 

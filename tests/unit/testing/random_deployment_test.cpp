@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/random_deployment.hpp>
-
 #include <doctest/doctest.h>
 
 #include "deployment_runs.hpp"
+#include "unit/testing/deployment/random_deployment.hpp"
 
 namespace random_deployment_test {
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/strength.hpp>
-
 #include <doctest/doctest.h>
 
 #include "support/zoned.hpp"
+#include "unit/testing/deployment/strength.hpp"
 
 namespace strength_test {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/testing/sweeps/earlier_release.hpp>
+#include "unit/testing/deployment/earlier_release.hpp"
 
 namespace test_support {
 

@@ -8,8 +8,9 @@
 #include <understudy/detail/testing/simulator/membership_rules.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/detail/testing/simulator/rest.hpp>
-#include <understudy/detail/testing/sweeps/scheduler.hpp>
-#include <understudy/detail/testing/sweeps/strength.hpp>
+
+#include "unit/testing/deployment/scheduler.hpp"
+#include "unit/testing/deployment/strength.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -9,7 +9,8 @@
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/detail/testing/simulator/typed_cluster.hpp>
 #include <understudy/detail/testing/simulator/workload.hpp>
-#include <understudy/detail/testing/sweeps/earlier_release.hpp>
+
+#include "unit/testing/deployment/earlier_release.hpp"
 
 #include <algorithm>
 #include <chrono>
