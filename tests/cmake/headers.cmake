@@ -9,36 +9,7 @@ set(public ${understudy_inline_headers})
 list(FILTER public EXCLUDE REGEX "/detail/")
 understudy_include_all("${understudy_every_header}" ${public} ${understudy_inline_headers})
 
-# The target headers_alone checks that every header compiles on its own, without the engine headers.
-# The headers of the top folder also compile with them.
-function(understudy_headers_alone target library definitions)
-  set(sources "")
-  foreach(header IN LISTS ARGN)
-    set(source "${CMAKE_CURRENT_BINARY_DIR}/alone/${header}.cpp")
-    understudy_include_all("${source}" "${header}")
-    list(APPEND sources "${source}")
-  endforeach()
-  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${sources})
-  target_link_libraries(${target} PRIVATE understudy_warnings ${library})
-  target_compile_definitions(${target} PRIVATE ${definitions})
-  set_target_properties(${target} PROPERTIES
-    CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
-  add_dependencies(headers_alone ${target})
-endfunction()
-add_custom_target(headers_alone)
-add_dependencies(stage_headers headers_alone)
-understudy_headers_alone(pure_headers_alone understudy::pure UNDERSTUDY_COMPILED
-  ${understudy_pure_headers})
-if(UNDERSTUDY_CAF)
-  understudy_headers_alone(caf_headers_alone understudy::understudy UNDERSTUDY_COMPILED
-    ${understudy_caf_headers})
-  understudy_headers_alone(service_headers_alone understudy::service UNDERSTUDY_COMPILED
-    ${understudy_http_headers} ${understudy_service_headers})
-
-  set(top ${understudy_inline_headers} ${understudy_http_headers} ${understudy_service_headers})
-  list(FILTER top EXCLUDE REGEX "^understudy/(engine|.*/)")
-  understudy_headers_alone(top_headers_alone understudy::service "" ${top})
-endif()
+include(cmake/headers_alone.cmake)
 
 # Checks at build time that the pure modules include no header of CAF. CAF is on the compiler's
 # default search path, so a stub with an error hides each of its headers.
