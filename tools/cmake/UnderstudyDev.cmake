@@ -51,7 +51,7 @@ include(UnderstudySharedCode)
 # an edit there compiles little again.
 set(_simulated_rooms engine/ cluster/replica cluster/storage view.hpp runtime/parts runtime/recovery
   runtime/status runtime/timing structures/combined structures/polling structures/tables
-  structures/topics named/host named/mailboxes named/sender)
+  structures/topics structures/leases/renewal named/host named/mailboxes named/sender)
 list(JOIN _simulated_rooms "|" _simulated_rooms)
 
 # Each library of the engine holds the code of its headers, for the tests of these headers.

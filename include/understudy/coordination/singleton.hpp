@@ -17,7 +17,7 @@
 #include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/structures/leases/lease_calls.hpp>
 #include <understudy/detail/structures/leases/lock_calls.hpp>
-#include <understudy/detail/structures/tables/singleton_runner.hpp>
+#include <understudy/detail/structures/leases/renewal/singleton_runner.hpp>
 #include <understudy/node.hpp>
 #include <understudy/status/events.hpp>
 #include <understudy/structures/checks.hpp>

@@ -14,8 +14,9 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/structures/leases/renewal/pause_watch.hpp>
+#include <understudy/detail/structures/leases/renewal/renewal_times.hpp>
 #include <understudy/detail/structures/polling/error_table.hpp>
-#include <understudy/detail/structures/tables/pause_watch.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <algorithm>
@@ -155,12 +156,11 @@ public:
     if (!may_call || !has_call_due(now))
       return std::nullopt;
     sent_at_ = now;
-    send_at_ = now + lease_ / 3;
+    send_at_ = now + detail::renewal_period(lease_);
     open_ = phase_ == phase::waiting && wasted_ < lease_ ? lease_call::kind::ask
             : phase_ == phase::holding                   ? lease_call::kind::renew
                                                          : lease_call::kind::release;
-    // A later reply would be too old to count, so a new command is better.
-    return lease_call{open_, std::min(lease_ / 2, deadline_max), holder_, lease_from(now)};
+    return lease_call{open_, detail::renewal_deadline(lease_), holder_, lease_from(now)};
   }
 
   /// Takes the result of the open call.
@@ -220,7 +220,6 @@ public:
 
 private:
   static constexpr interval pause_min = std::chrono::milliseconds{20};
-  static constexpr interval deadline_max = std::chrono::seconds{30};
 
   /// Returns true if the node serves no more calls, unless it enters the cluster again.
   [[nodiscard]] static bool is_out_of_service(errc code) {
@@ -296,7 +295,7 @@ private:
   void hold_from(instant sent) {
     limit_ = sent + reliable_part(lease_from(sent));
     confirm_by_ = std::max(confirm_by_, limit_ + lapse_limit_); // `sent` can precede a pause
-    send_at_ = sent + lease_ < hold_until_ ? sent + lease_ / 3 : instant::max();
+    send_at_ = sent + lease_ < hold_until_ ? sent + detail::renewal_period(lease_) : instant::max();
   }
 
   void on_renewed(const lease_reply& reply, instant sent) {
@@ -315,7 +314,7 @@ private:
     const bool stays_out = is_out_of_service(why.code) && now - out_since_ >= lease_;
     if (phase_ == phase::waiting && (is_final(why.code) || stays_out))
       return give_up(why, now);
-    send_at_ = now + std::min(pause_, lease_ / 10);
+    send_at_ = now + std::min(pause_, detail::renewal_pause_max(lease_));
     pause_ = std::min<interval>(pause_ * 2, std::chrono::seconds{1});
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/random.hpp>
-#include <understudy/detail/structures/tables/singleton_runner.hpp>
+#include <understudy/detail/structures/leases/renewal/singleton_runner.hpp>
 
 #include <doctest/doctest.h>
 

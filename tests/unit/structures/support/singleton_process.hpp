@@ -4,7 +4,7 @@
 /// \file
 /// Runs a `singleton_runner` and a model of its actor beside a simulated node.
 
-#include <understudy/detail/structures/tables/singleton_runner.hpp>
+#include <understudy/detail/structures/leases/renewal/singleton_runner.hpp>
 #include <understudy/structures/contender_pool.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>

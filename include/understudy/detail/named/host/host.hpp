@@ -18,7 +18,7 @@
 #include <understudy/detail/named/host/results.hpp>
 #include <understudy/detail/named/host/scheduler.hpp>
 #include <understudy/detail/named/host/trials.hpp>
-#include <understudy/detail/structures/tables/pause_watch.hpp>
+#include <understudy/detail/structures/leases/renewal/pause_watch.hpp>
 
 #include <algorithm>
 #include <chrono>

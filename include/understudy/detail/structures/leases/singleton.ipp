@@ -13,7 +13,7 @@
 #include <understudy/detail/runtime/api/side_thread.hpp>
 #include <understudy/detail/structures/leases/lease_clock.hpp>
 #include <understudy/detail/structures/leases/lease_handler.ipp>
-#include <understudy/detail/structures/tables/singleton_runner.hpp>
+#include <understudy/detail/structures/leases/renewal/singleton_runner.hpp>
 #include <understudy/status/events.hpp>
 
 #include <atomic>

@@ -7,7 +7,7 @@
 
 #include <understudy/detail/named/host/host.hpp>
 #include <understudy/detail/named/sender/sender.hpp>
-#include <understudy/detail/structures/tables/singleton_runner.hpp>
+#include <understudy/detail/structures/leases/renewal/singleton_runner.hpp>
 #include <understudy/detail/testing/simulator/pace.hpp>
 #include <understudy/detail/testing/simulator/simulated_run.hpp>
 #include <understudy/structures/contender.hpp>
