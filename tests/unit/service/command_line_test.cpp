@@ -121,6 +121,22 @@ TEST_CASE("a configuration file may use all forms of TOML") {
   CHECK(got.options.node.core.log_bytes_max == 1'000'000'000);
 }
 
+TEST_CASE("a text that looks like a number stays as the file has it") {
+  const test_support::scratch place;
+  const auto path = place.path("node.toml");
+  for (const std::string name : {"1.10", "0x10", "1e3", "1_0"}) {
+    std::ofstream{path} << "found = true\nname = " << name << '\n';
+    const auto got = read({"--config", path.c_str()});
+    CAPTURE(got.text);
+    CHECK(got.options.node.name == name);
+  }
+}
+
+TEST_CASE("a number beyond the range of its option is refused, and not limited") {
+  const test_support::scratch place;
+  CHECK(says(refused_file(place, "\nlog-bytes-max = 99999999999999999999999\n"), ":2: "));
+}
+
 TEST_CASE("a wrong name is answered with the nearest right one") {
   CHECK(says(refused({"--fuond"}), "'--fuond'; did you mean --found?"));
   CHECK(says(refused({"--found", "--http-conections=3"}), "did you mean --http-connections?"));

@@ -40,6 +40,30 @@ TEST_CASE("each value of TOML becomes the text that its flag takes") {
   CHECK(parsed("# nothing\n").empty());
 }
 
+TEST_CASE("a number keeps its value, however large it is") {
+  CHECK(parsed("a = [9223372036854775807, 1e3, -0.0, 0x7fff_ffff_ffff_ffff]")
+        == "f:1 a=9223372036854775807|1e3|-0.0|9223372036854775807|");
+  // toml11 4 refuses these numbers, which TOML does not define.
+  for (const auto& [written, exact] : {std::pair{"18446744073709551615", "18446744073709551615"},
+                                       {"0xffffffffffffffff", "18446744073709551615"},
+                                       {"0x1ffffffffffffffff", "0x1ffffffffffffffff"},
+                                       {"-99999999999999999999", "-99999999999999999999"},
+                                       {"1e999", "1e999"}}) {
+    const auto got = parsed(std::string{"a = "} + written);
+    CHECK_MESSAGE((got == std::string{"f:1 a="} + exact + '|' || got.starts_with("f:1: ")), got);
+  }
+}
+
+TEST_CASE("each value keeps its spelling for an option that takes text") {
+  const auto all
+      = toml_settings("# \u00e4\n'\u00e4' = ['\u00f6', 1.10, 0x10,\n\t+1, 1_0, 1e3 # c\n, "
+                      "2027-01-08 10:00:00, true]",
+                      "f");
+  CHECK(all.value().at(0).spellings
+        == understudy::detail::texts{"\u00f6", "1.10", "0x10", "+1", "1_0", "1e3",
+                                     "2027-01-08 10:00:00", "true"});
+}
+
 TEST_CASE("settings have their groups, and keep the order of their lines") {
   CHECK(parsed("z = 1\n\ny.x = 2\nw = {v = 3}\n[b.c]\n'a' = [\n4]")
         == "f:1 z=1| f:3 y.x=2| f:4 w.v=3| f:6 b.c.a=4|");
@@ -58,6 +82,7 @@ TEST_CASE("a form of INI or a typing error is refused with its file and line") {
     const auto error = parsed("x = 1\n" + line + "\n");
     CHECK_MESSAGE((error.starts_with("f:2: ") && error.ends_with("each text and time")), error);
   }
+  CHECK(parsed("name\u00a0= 1").contains("; the line has a no-break space;"));
   CHECK(parsed("\n[[a]]\nb = 1") == "f:2: 'a' must not be a list of tables");
 }
 

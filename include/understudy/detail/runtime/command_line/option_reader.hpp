@@ -139,7 +139,8 @@ private:
 
   /// Tries the syntax of CAF's files, and then that of its command line.
   void pass_to_caf(const config_setting& what) {
-    const auto values = what.values.value_or(texts{"true"});
+    const auto values
+        = what.spellings.empty() ? what.values.value_or(texts{"true"}) : what.spellings;
     if (config_ && (what.raw.empty() || !set_in_caf(*config_, what.key, caf_value_of(what.raw)))
         && (values.size() != 1 || !set_in_caf(*config_, what.key, caf::config_value{values[0]})))
       refuse_type(what);
@@ -149,6 +150,8 @@ private:
     const bool is_list = row.kind == option_kind::list;
     if (!what.values && row.kind != option_kind::flag)
       return refuse(what, in_quotes(what.key) + " has no value");
+    if ((is_list || row.kind == option_kind::text) && !what.spellings.empty())
+      what.values = what.spellings;
     auto values = what.values.value_or(texts{"true"});
     if (!is_list && values.size() != 1)
       return refuse(what, in_quotes(what.key) + " needs one value, but has "
@@ -263,7 +266,7 @@ private:
       else if (row && row->has_variable())
         record(*row, one, source::file);
       else if (row && row->is_of_caf())
-        pass_to_caf({row->key, one.values, one.place, one.raw});
+        pass_to_caf({row->key, one.values, one.place, one.raw, one.spellings});
       else if (const auto* map = table.find(group_of(one)); map && map->is_of_caf())
         maps[map].push_back(one);
       else

@@ -9,38 +9,13 @@
 
 #include <toml.hpp>
 
+#include <charconv>
 #include <iomanip>
 #include <map>
+#include <ranges>
 #include <sstream>
 
 namespace understudy::detail {
-
-/// Appends a value or a list to a setting. Returns false for a list that contains a table.
-[[nodiscard]] inline bool add_toml_value(const toml::value& value, config_setting& to) {
-  if (value.is_array()) {
-    to.raw += '[';
-    for (const auto& item : value.as_array())
-      if (to.raw += to.raw.ends_with('[') ? "" : ","; !add_toml_value(item, to))
-        return false;
-    to.raw += ']';
-    return true;
-  }
-  std::ostringstream out;
-  out.imbue(std::locale::classic());
-  if (value.is_string())
-    out << std::quoted(toml::get<std::string>(value));
-  else if (value.is_floating())
-    out << real_as_option(value.as_floating())
-        << (value.as_floating() == std::floor(value.as_floating()) ? ".0" : "");
-  else if (value.is_integer())
-    out << value.as_integer();
-  else
-    out << toml::format(value);
-  for (const char c : out.str())
-    to.raw += c == '\n' ? "\\n" : std::string{c};
-  to.values->push_back(value.is_string() ? toml::get<std::string>(value) : out.str());
-  return !value.is_table();
-}
 
 /// Returns the line of a value or an error. Debian 12 has toml11 3, and later releases have 4.
 [[nodiscard]] std::size_t toml_line(const auto& of) {
@@ -50,6 +25,50 @@ namespace understudy::detail {
     return of.location().line();
   else
     return of.location().first_line_number();
+}
+
+/// Returns the text of a value that is neither a string, a list nor a table. The parsed value would
+/// lose the spelling of `1.10`, and toml11 3 limits a large number without an error.
+[[nodiscard]] std::string toml_spelling(const auto& value, const texts& lines) {
+  if constexpr (const auto at = value.location(); requires { at.line(); })
+    return lines.at(at.line() - 1).substr(at.column() - 1, at.region());
+  else
+    return lines.at(at.first_line_number() - 1).substr(at.first_column_number() - 1, at.length());
+}
+
+/// Removes the underscores of a number, and writes an integer of 64 bits in decimal digits.
+[[nodiscard]] inline std::string plain_number(std::string text) {
+  std::erase(text, '_');
+  for (const auto& [prefix, base] : {std::pair{"0x", 16}, {"0o", 8}, {"0b", 2}})
+    if (std::uint64_t number = 0;
+        text.starts_with(prefix)
+        && std::from_chars(&text[2], text.data() + text.size(), number, base).ec == std::errc{})
+      return std::to_string(number);
+  return text;
+}
+
+/// Appends a value or a list to a setting. Returns false for a list that contains a table.
+[[nodiscard]] inline bool add_toml_value(const toml::value& value, const texts& lines,
+                                         config_setting& to) {
+  if (value.is_table())
+    return false;
+  if (value.is_array()) {
+    to.raw += '[';
+    for (const auto& item : value.as_array())
+      if (to.raw += to.raw.ends_with('[') ? "" : ","; !add_toml_value(item, lines, to))
+        return false;
+    to.raw += ']';
+  } else if (value.is_string()) {
+    std::ostringstream out;
+    out << std::quoted(to.values->emplace_back(toml::get<std::string>(value)));
+    for (const char c : out.view())
+      to.raw += c == '\n' ? "\\n" : std::string{c};
+    to.spellings.push_back(to.values->back());
+  } else {
+    to.spellings.push_back(toml_spelling(value, lines));
+    to.raw += to.values->emplace_back(plain_number(to.spellings.back()));
+  }
+  return true;
 }
 
 /// Returns the settings in the order of their lines. An error begins with FILE:LINE.
@@ -68,13 +87,17 @@ namespace understudy::detail {
                   place(line)
                       + ": a file may have 500 keys and 500 opening brackets, and a key 500 dots");
   }
+  const auto lines = text | std::views::split('\n') | std::ranges::to<texts>();
   toml::value file;
   try {
     std::istringstream in{text};
     file = toml::parse(in, path);
   } catch (const toml::syntax_error& why) {
     std::string_view reason = why.what();
-    return fail(errc::invalid_option, place(toml_line(why)) + ": " + in_quotes(take_line(reason))
+    const auto line = toml_line(why);
+    const bool has_blank = line - 1 < lines.size() && lines[line - 1].contains("\u00a0");
+    return fail(errc::invalid_option, place(line) + ": " + in_quotes(take_line(reason))
+                                          + (has_blank ? "; the line has a no-break space" : "")
                                           + "; write TOML, with quotes around each text and time");
   }
   std::multimap<std::size_t, config_setting> by_line;
@@ -86,7 +109,7 @@ namespace understudy::detail {
       config_setting one{group + name, texts{}, place(line)};
       if (value.is_table())
         open.emplace_back(one.key + '.', &value);
-      else if (add_toml_value(value, one))
+      else if (add_toml_value(value, lines, one))
         by_line.emplace(line, std::move(one));
       else
         return fail(errc::invalid_option,

@@ -19,6 +19,8 @@ struct config_setting {
   std::optional<std::vector<std::string>> values = {}; ///< null: the key has no `=`
   std::string place = {};                              ///< FILE:LINE
   std::string raw = {}; ///< the value in CAF's syntax, without comments
+  /// The `values` of a TOML file for an option that takes text, so that `1_0` does not become `10`.
+  std::vector<std::string> spellings = {};
   bool operator==(const config_setting&) const = default;
 };
 
