@@ -16,3 +16,4 @@
 #include <understudy/storage/remains_image.hpp>
 #include <understudy/storage/survivors.hpp>
 #include <understudy/version.hpp>
+#include <understudy/wire/json_form.hpp>
