@@ -9,7 +9,7 @@ set(public ${understudy_inline_headers})
 list(FILTER public EXCLUDE REGEX "/detail/")
 understudy_include_all("${understudy_every_header}" ${public} ${understudy_inline_headers})
 
-include(cmake/headers_alone.cmake)
+add_subdirectory(style/alone EXCLUDE_FROM_ALL)
 
 # Checks at build time that the pure modules include no header of CAF. CAF is on the compiler's
 # default search path, so a stub with an error hides each of its headers.

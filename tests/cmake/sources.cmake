@@ -3,7 +3,7 @@
 set(style "${CMAKE_CURRENT_SOURCE_DIR}/style")
 understudy_test(style.rules "${style}/check" "${PROJECT_SOURCE_DIR}")
 understudy_test(style.rules_bite "${style}/check_bites" "${CMAKE_CURRENT_BINARY_DIR}/style")
-foreach(name IN ITEMS docs mutants reference scenarios tables wording)
+foreach(name IN ITEMS docs includes mutants reference scenarios tables wording)
   understudy_test(style.${name} "${style}/${name}" "${PROJECT_SOURCE_DIR}")
 endforeach()
 understudy_test(style.format "${PROJECT_SOURCE_DIR}/tools/format" --check)

@@ -64,18 +64,11 @@ function(understudy_example target source library)
 endfunction()
 
 # Each example must also work with the headers alone. An optimized build of one takes minutes.
-# So most are only compiled, which finds a missing inline function too. Two services are linked.
+# So the stage `alone` only compiles them, and this one links two services.
 # The program header_only below has the link line of a program that is no service.
 set(today "${PROJECT_SOURCE_DIR}/examples")
 set(programs services/*.cpp nodes/*.cpp extending/*.cpp starter/*.cpp)
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  understudy_glob(sources "${today}" ${programs})
-  list(TRANSFORM sources PREPEND "${today}/")
-  add_library(examples_header_only OBJECT ${sources})
-  add_dependencies(stage_headers examples_header_only)
-  understudy_program(examples_header_only understudy::service)
-  set_target_properties(examples_header_only PROPERTIES COMPILE_WARNING_AS_ERROR ON
-    CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
   foreach(name IN ITEMS bank job_service)
     understudy_example(${name}_header_only "${today}/services/${name}.cpp" understudy::understudy)
     target_compile_options(${name}_header_only PRIVATE -O0)
