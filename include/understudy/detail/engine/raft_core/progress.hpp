@@ -7,6 +7,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/log/log_space.hpp>
 #include <understudy/detail/base/core/snapshot.hpp>
 #include <understudy/detail/base/core/tools/flow_window.hpp>
 #include <understudy/detail/engine/raft_core/chunk_window.hpp>
