@@ -17,6 +17,7 @@
 #include <understudy/detail/service/http/event_stream.hpp>
 #include <understudy/detail/service/http/http_routes.hpp>
 #include <understudy/detail/service/http/http_server.hpp>
+#include <understudy/detail/service/http/port_guard.hpp>
 #include <understudy/detail/service/process/any_node.hpp>
 #include <understudy/detail/service/process/data_routes.hpp>
 #include <understudy/detail/service/process/handler_table.hpp>
