@@ -143,7 +143,7 @@ TEST_CASE("once all voters have directories, no fault gives a node in memory a s
       x.rest();
     }
     x.run.gives_directories = false;
-    x.run.enter("m");
+    const auto m = x.run.enter("m");
     x.run.give_order(x.run.leader(), pin_member{x.d, false});
     x.rest();
     for (int round = 0; round < 4; ++round) {
@@ -154,6 +154,13 @@ TEST_CASE("once all voters have directories, no fault gives a node in memory a s
       x.rest();
       CHECK(x.newest(x.run.leader()).voters == durable);
     }
+    // A short absence brings no stand-in without a directory. Only the pin guards a vacant seat.
+    const auto leaver = random.pick(durable);
+    x.run.leave(leaver);
+    x.wait([&] { return !x.run.runs(leaver); }, 60s);
+    x.rest();
+    CHECK_FALSE(x.ever_voted(m));
+    CHECK_FALSE(x.ever_voted(x.d));
     CHECK(x.bump(x.d) == 1);
   });
 }
