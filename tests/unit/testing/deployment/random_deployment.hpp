@@ -32,7 +32,9 @@ namespace understudy::testing::detail {
     o.rules.min_voters = random.between(1U, std::min(o.rules.max_voters, 5U));
   }
   o.rules.evict_after_ms = random.chance(0.2) ? 10'000 : 4'000;
-  o.durable = random.chance(0.85) ? 1 : 0.6;
+  o.durable = random.chance(0.8) ? 1 : 0.6;
+  if (o.durable < 1 && random.chance(0.4))
+    o.durable = 0;
   o.crash_noticed = random.chance(0.7) ? 1 : 0;
   o.links.delay_max = random.between(200us, 5ms);
   o.links.in_order = random.chance(0.5);
@@ -345,10 +347,12 @@ private:
     return 2 * (unpinned(all) - unpinned(old)) > std::min(floor_of(in.rules), voters);
   }
 
-  /// A node without a directory does not count, because any change of the voters may pin it.
+  /// A node without a directory counts only if no node has one. Otherwise, any change of the voters
+  /// may pin it.
   [[nodiscard]] std::size_t unpinned(const names& some) {
     return static_cast<std::size_t>(std::ranges::count_if(some, [this](const auto& name) {
-      return name.starts_with('n') && run_.life_of(scheduler_.id_of(name)).self.durable;
+      return name.starts_with('n')
+             && (run_.options().durable == 0 || run_.life_of(scheduler_.id_of(name)).self.durable);
     }));
   }
 
