@@ -27,8 +27,9 @@ understudy_stage(processes
   service.topics)
 
 understudy_stage(manual
-  compile_fail.* docs.* example.* install.first_step install.prefix install.starter system.erasing)
+  docs.* example.* install.first_step install.prefix install.starter system.erasing)
 
+understudy_stage(misuse compile_fail.*)
 understudy_stage(load node_program.scale service.overload service.ways_to_wait)
 understudy_stage(disks disks.*)
 understudy_stage(released
