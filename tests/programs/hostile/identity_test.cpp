@@ -84,19 +84,20 @@ TEST_CASE("T6: an impostor with a member's id or the node's own id does not dist
   victim first;
   victim second{{}, &first, "b"};
   const auto term = first.status()["term"];
-  const auto claims = [&](std::uint64_t id, const std::string& name, peer_role role) {
-    guest impostor{first.port(), hello_of(role, id, name)};
-    CHECK(impostor.line().ends());
-  };
+  // The log has only some of the refusals, so the reasons come from the replies.
+  const auto claims
+      = [&](std::uint64_t id, const std::string& name, peer_role role, const std::string& why) {
+          guest impostor{first.port(), hello_of(role, id, name)};
+          CHECK(has(impostor.last_word(), why));
+          CHECK(impostor.line().ends());
+        };
   for (int i = 0; i < 20; ++i) {
-    claims(second.id(), "c", peer_role::node);
-    claims(second.id(), "b", peer_role::client);
-    claims(second.id(), "b", peer_role::operator_);
-    claims(first.id(), "a", peer_role::node);
+    claims(second.id(), "c", peer_role::node, "the member b, but another name");
+    claims(second.id(), "b", peer_role::client, "the member b, but is not a node");
+    claims(second.id(), "b", peer_role::operator_, "the member b, but is not a node");
+    claims(first.id(), "a", peer_role::node, "duplicate_id");
   }
-  for (const auto* why :
-       {"the member b, but another name", "the member b, but is not a node", "duplicate_id"})
-    CHECK(first.process().says(why));
+  CHECK(first.process().says("event=connection_trouble"));
   CHECK(first.has_timed_nobody_out());
   second.must_serve(); // through its connection to the first node
   const auto now = first.status();
