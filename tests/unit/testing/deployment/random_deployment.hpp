@@ -90,6 +90,8 @@ private:
   /// Time for a stop after its drain. It is far below `catch_up_limit`.
   static constexpr interval stop_limit = std::chrono::seconds{4};
   static constexpr interval ready_limit = std::chrono::seconds{8};
+  /// Time for which a late report of a stopped process may mark the node that has returned.
+  static constexpr interval late_mark_limit = std::chrono::milliseconds{200};
 
   /// Founds the cluster, and takes random ones of the usual steps and of `steps`.
   void take_steps(std::vector<step> steps) {
@@ -223,6 +225,8 @@ private:
   /// Replaces all nodes at once. Some of the new ones pause while the old ones stop.
   void pause_successors() {
     using namespace std::chrono_literals;
+    if (lists_crashed() && run_.options().crash_noticed < 1)
+      run_.run_for(2s); // a stop counts on a vanished voter until a leader has reported its silence
     const auto old = scheduler_.serving();
     const auto added = add(std::min<std::size_t>(old.size(), 4));
     if (!can_spare(old))
@@ -318,8 +322,11 @@ private:
     await_ready({name});
     if (!look_up(before, id)->durable)
       return;
-    const auto* own = look_up(committed(), id);
-    if (!own || own->stopping || own->pinned != look_up(before, id)->pinned)
+    const auto has_place = [&] {
+      const auto* own = look_up(committed(), id);
+      return own && !own->stopping && own->pinned == look_up(before, id)->pinned;
+    };
+    if (!scheduler_.await(has_place, late_mark_limit))
       run_.fail_run("L16", name + " has returned in time, but not to its place");
     if (stays && past().voter_changes() != changes)
       run_.fail_run("L16", "the restart of " + name + " has changed three voters");
