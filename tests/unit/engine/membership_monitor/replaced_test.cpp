@@ -39,6 +39,15 @@ TEST_CASE("a silent or evicted voter is the predecessor of the members that coul
   CHECK(voting_predecessor(now, {4}) == &at(now, 3));
 }
 
+TEST_CASE("a newcomer waits for the fifth seat while one of four voters is silent") {
+  auto now = group(5, {1, 2, 3, 4});
+  now.rules.min_voters = 4;
+  CHECK(voting_predecessor(now, {5}) == nullptr);
+  CHECK(voting_predecessor(now, {5}, ids({2})) == &at(now, 2));
+  now.voters = ids({1, 2, 3, 4, 5});
+  CHECK(voting_predecessor(now, {5}, ids({2})) == nullptr);
+}
+
 TEST_CASE("a newcomer waits until a silent voter has lost its seat, or replies again") {
   durable_drill b{3};
   b.keep_seats();

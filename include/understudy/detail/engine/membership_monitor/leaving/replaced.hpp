@@ -56,7 +56,10 @@ inline constexpr interval restart_time = std::chrono::seconds{10};
   const auto is_awaited = [&](const member& m) {
     if (m.stopping || m.status == standing::evicted)
       return detail::awaits_seat(in, self);
-    return detail::is_among(silent, m.id) && detail::awaits_seat(after_eviction(in, m.id), self);
+    // An even group has an open seat only as long as it counts the silent voter.
+    return detail::is_among(silent, m.id)
+           && (detail::awaits_seat(in, self)
+               || detail::awaits_seat(after_eviction(in, m.id), self));
   };
   for (const auto& m : in.members)
     if (m.id != self && has_vote(in, m.id)
