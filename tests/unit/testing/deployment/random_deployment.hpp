@@ -322,11 +322,13 @@ private:
     await_ready({name});
     if (!look_up(before, id)->durable)
       return;
-    const auto has_place = [&] {
-      const auto* own = look_up(committed(), id);
-      return own && !own->stopping && own->pinned == look_up(before, id)->pinned;
+    const auto* own = look_up(committed(), id);
+    const auto is_unmarked = [&] {
+      const auto* later = look_up(committed(), id);
+      return later && !later->stopping;
     };
-    if (!scheduler_.await(has_place, late_mark_limit))
+    if (!own || own->pinned != look_up(before, id)->pinned
+        || !scheduler_.await(is_unmarked, late_mark_limit))
       run_.fail_run("L16", name + " has returned in time, but not to its place");
     if (stays && past().voter_changes() != changes)
       run_.fail_run("L16", "the restart of " + name + " has changed three voters");
