@@ -8,8 +8,8 @@
 //   each         the time for one entry
 
 #include <understudy/detail/base/core/log/payload_pool.hpp>
-#include <understudy/detail/base/core/routing.hpp>
 #include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <benchmark/benchmark.h>
 

@@ -7,7 +7,7 @@
 /// There are no terms, checksums, sessions or callers. The leader sends all records that the window
 /// allows, stores them, and counts those that one follower has confirmed.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include "echo_process.hpp"
 #include "figures.hpp"

@@ -4,7 +4,7 @@
 /// \file
 /// An echo server in its own process, which shows the limit of this host's loopback TCP.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include "write_load.hpp"
 #include <arpa/inet.h>

@@ -4,7 +4,7 @@
 /// \file
 /// Counts the sleeps and the system calls of processes. Both depend less on the host than rates do.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include <linux/perf_event.h>
 #include <sys/syscall.h>

@@ -4,7 +4,7 @@
 /// \file
 /// A cluster whose leader runs in this process, and each of its followers in a process of its own.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/options/tcp_network.hpp>
 #include <understudy/understudy.hpp>
 

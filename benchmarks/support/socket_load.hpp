@@ -4,7 +4,7 @@
 /// \file
 /// Loads a server on localhost from one thread. Each of many connections has one request open.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include "figures.hpp"
 #include <arpa/inet.h>

@@ -6,7 +6,7 @@
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/machine_time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/machine.hpp>
 
 #include <concepts>

@@ -8,10 +8,10 @@
 #error "a program that includes the engine in one file needs -DUNDERSTUDY_COMPILED in all its files"
 #endif
 
-#include <understudy/detail/base/core/bytes.ipp>
-#include <understudy/detail/base/core/error_counts.ipp>
-#include <understudy/detail/base/core/service_name.ipp>
-#include <understudy/detail/base/core/snapshot.ipp>
+#include <understudy/detail/base/core/errors/error_counts.ipp>
+#include <understudy/detail/base/core/log/snapshot.ipp>
+#include <understudy/detail/base/core/tools/bytes.ipp>
+#include <understudy/detail/base/core/versions/service_name.ipp>
 #include <understudy/detail/base/security/cluster_key.ipp>
 #include <understudy/detail/base/security/credentials.ipp>
 #include <understudy/detail/base/wire/description.ipp>

@@ -46,7 +46,7 @@
 ///   sends heartbeats. It must then never block, and take about as long as decoding the command.
 /// - The position in its list identifies a command or query. Append, and never reorder or remove.
 /// - Nodes and clients accept only peers of the same service. The service is named after the state
-///   machine's type, unless that declares a name: see core/service_name.hpp.
+///   machine's type, unless that declares a name: see versions/service_name.hpp.
 /// - A state machine can have deadlines, and follow sessions: see core/machine_time.hpp.
 /// - Old and new builds can run in one cluster: see core/machine_version.hpp for the rules.
 /// - Several state machines can share one log: see structures/combined.hpp.
@@ -58,8 +58,8 @@
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/passing_refusal.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/errors/passing_refusal.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/wire/added_in.hpp>
 #include <understudy/wire/codec.hpp>

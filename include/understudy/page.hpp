@@ -5,7 +5,7 @@
 /// A live web page of the cluster, for any HTTP server. docs/reference/services.md shows how to
 /// serve it.
 
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/detail/service/page/markup.hpp>
 #include <understudy/detail/service/page/script.hpp>
 #include <understudy/detail/service/page/survey_json.hpp>

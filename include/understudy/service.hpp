@@ -14,7 +14,7 @@
 ///
 /// Link `understudy::compiled_service`, or `understudy::service` for headers only.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/process/application.hpp>
 #include <understudy/service/admin_port.hpp>
 #include <understudy/service/service_options.hpp>

@@ -15,7 +15,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/cluster/replica/view_shelf.hpp>

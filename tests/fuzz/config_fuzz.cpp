@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // Fuzzes the reader of configuration files in both syntaxes, and the conversion of their values.
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/runtime/command_line/toml_settings.hpp>
 #include <understudy/detail/runtime/options/config_parser.hpp>
 #include <understudy/detail/runtime/options/option_values.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // Fuzzes both directions of the converter between JSON and encoded values.
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/service/http/json_check.hpp>
 
 #include "unit/service/json/support/samples.hpp"

@@ -4,7 +4,7 @@
 /// \file
 /// Creates authorities and certificates for tests. Avoids doctest, because fuzzers use it too.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
 #include <understudy/detail/base/security/tls_context.hpp>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include <arpa/inet.h>
 #include <sys/socket.h>

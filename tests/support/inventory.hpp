@@ -5,7 +5,7 @@
 /// A state machine for tests of whole nodes.
 
 #include <understudy/api/machine_type_ids.hpp>
-#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 #include <understudy/machine.hpp>
 
 #include <map>

@@ -4,7 +4,7 @@
 /// \file
 /// A process that appends its standard error stream to a file.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include "support/spawn.hpp"
 #include <fcntl.h>

@@ -4,7 +4,7 @@
 /// \file
 /// The socket at which a service manager such as systemd receives the reports of a process.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include <doctest/doctest.h>
 

@@ -84,8 +84,8 @@ public:
   }
 
   /// Switches the cluster to the entries and snapshots of a newer release of understudy
-  /// (core/protocol_version.hpp). This cannot be undone. Fails with `version_unsupported` while a
-  /// member lacks that version, and names the member.
+  /// (versions/protocol_version.hpp). This cannot be undone. Fails with `version_unsupported` while
+  /// a member lacks that version, and names the member.
   auto use_protocol_version(std::uint32_t version) const {
     return send_to_leader(understudy::use_protocol_version{version});
   }

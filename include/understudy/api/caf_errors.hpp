@@ -14,7 +14,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstdint>
 

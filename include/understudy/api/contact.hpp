@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstdint>
 #include <string>

@@ -11,8 +11,8 @@
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/bytes_pool.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/runtime/api/call_slot.hpp>
 #include <understudy/machine.hpp>

@@ -6,9 +6,9 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/timing.hpp>
-#include <understudy/detail/base/core/member_place.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/member_place.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/status/events.hpp>
 
 #include <cstddef>

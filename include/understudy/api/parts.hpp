@@ -5,7 +5,7 @@
 /// Declares the function that `node_options::parts` needs to start its actors.
 
 #include <understudy/api/node_parts.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/parts/call_gate.hpp>
 #include <understudy/parts/make_part.hpp>
 

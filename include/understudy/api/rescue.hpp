@@ -5,7 +5,7 @@
 /// Makes a backup of a cluster whose state machine has stopped.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/runtime/recovery/backup.hpp>
 #include <understudy/status/status.hpp>
 

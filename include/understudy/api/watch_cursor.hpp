@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/applied_command.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/member_route.hpp>
 #include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>

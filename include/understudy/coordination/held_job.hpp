@@ -7,7 +7,7 @@
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/coordination/held_lock.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/library_message.hpp>
+#include <understudy/detail/base/core/tools/library_message.hpp>
 #include <understudy/detail/structures/leases/lease_calls.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/queue.hpp>

@@ -14,7 +14,7 @@
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/structures/leases/lease_calls.hpp>
 #include <understudy/detail/structures/leases/lock_calls.hpp>
 #include <understudy/detail/structures/leases/renewal/singleton_runner.hpp>

@@ -4,7 +4,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -8,7 +8,7 @@
 /// followers and the state machine's inbox share that allocation. Copying a `bytes` copies a
 /// pointer.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstddef>
 #include <cstring>
@@ -78,5 +78,5 @@ private:
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/detail/base/core/bytes.ipp>
+#include <understudy/detail/base/core/tools/bytes.ipp>
 #endif

@@ -10,9 +10,9 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/settings.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/recorded_layout.hpp>
-#include <understudy/detail/base/core/structure_numbers.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
+#include <understudy/detail/base/core/versions/structure_numbers.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -123,7 +123,7 @@ struct configuration {
   /// at least 1 and never decreases.
   std::uint32_t machine_version = 1;
 
-  /// The protocol version whose entries and snapshots may be used (core/protocol_version.hpp).
+  /// The protocol version whose entries and snapshots may be used (versions/protocol_version.hpp).
   /// Every member supports it, and it never decreases.
   std::uint32_t protocol_version = protocol_newest;
 

@@ -168,7 +168,7 @@ struct failure {
     return f.detail.empty() ? out : out << ": " << f.detail;
   }
 
-  /// Leaves out `application_code`, which travels in the text: see core/coded_reason.hpp.
+  /// Leaves out `application_code`, which travels in the text: see errors/coded_reason.hpp.
   template <class Archive> void serialize(Archive& archive) { archive(code, detail, leader); }
 };
 

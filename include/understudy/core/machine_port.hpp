@@ -13,8 +13,8 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
-#include <understudy/detail/base/core/member_silent.hpp>
-#include <understudy/detail/base/core/structure_numbers.hpp>
+#include <understudy/detail/base/core/members/member_silent.hpp>
+#include <understudy/detail/base/core/versions/structure_numbers.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -77,7 +77,7 @@ struct command_table {
 
 /// The properties of a state machine type that need no instance.
 struct machine_kind {
-  std::string service = {};     ///< see core/service_name.hpp
+  std::string service = {};     ///< see versions/service_name.hpp
   std::uint32_t version = 1;    ///< newest that this build knows: see core/machine_version.hpp
   bool accepts_offline = false; ///< takes commands while there is no leader
   bool can_freeze = false;

@@ -20,7 +20,7 @@
 /// function. A node also calls it before it reads a later snapshot. A new cluster starts with the
 /// version of its founder. docs/developing/evolving.md describes a whole release.
 
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -18,15 +18,15 @@
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/detail/base/core/entry.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/entry_run.hpp>
 #include <understudy/detail/base/core/log/log_space.hpp>
-#include <understudy/detail/base/core/member_place.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/members/member_place.hpp>
 #include <understudy/detail/base/core/tools/flat_variant.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 
 #include <algorithm>
 #include <array>

@@ -23,7 +23,7 @@ struct event_member {
 
 /// Reports a change in a node to the application.
 ///
-/// The fields that end in `_name` hold a `display_name` (core/member_name.hpp).
+/// The fields that end in `_name` hold a `display_name` (members/member_name.hpp).
 ///
 /// A change of `role` that involves neither leading nor campaigning arrives with `voters_changed`
 /// or `roster_changed`. Each node that notices `process_ended` emits it once it knows a leader

@@ -11,13 +11,13 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/node_state.hpp>
-#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/calls/http_caller.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
 #include <understudy/detail/base/core/log/store_write.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/base/core/tools/flat_variant.hpp>
 
 #include <functional>
@@ -190,7 +190,7 @@ struct peer_progress {
   bool loading = false;    ///< it is still loading its data
   bool busy = false;       ///< it loads or writes a snapshot, and must not receive the leadership
   std::uint64_t snapshot_bytes = 0; ///< that the leader has sent of its newest transfer
-  interval sync_time{0};            ///< of its disk (core/sync_time.hpp); 0: it is quick or unknown
+  interval sync_time{0}; ///< of its disk (roster/sync_time.hpp); 0: it is quick or unknown
 };
 
 /// The state of a node during a common founding, before a leader has written to its log.

@@ -21,7 +21,7 @@
 /// Refusing a command that an earlier build applies requires a new state machine version
 /// (core/machine_version.hpp). Earlier releases of this library store a refused number as used up.
 
-#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
 
 #include <stdexcept>
 #include <string>

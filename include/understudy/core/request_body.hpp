@@ -7,8 +7,8 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstdint>
 #include <variant>

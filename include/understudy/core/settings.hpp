@@ -8,7 +8,7 @@
 /// admin API, nodectl and the page read the row through setting_table.hpp.
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,7 +5,7 @@
 /// Reads text files as people, programs and Windows save them.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 
 #include <algorithm>
 #include <array>

@@ -6,8 +6,8 @@
 ///
 /// An API takes a request and a callback for its response. So tests can call it without a server.
 
-#include <understudy/detail/base/core/http_caller.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/calls/http_caller.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -11,11 +11,11 @@
 /// docs/developing/json.md is the manual.
 
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/command_part.hpp>
-#include <understudy/detail/base/core/letter_port.hpp>
 #include <understudy/detail/base/machine/machine_check.hpp>
 #include <understudy/detail/base/wire/describe.hpp>
 #include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/named/mailboxes/command_part.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/wire/json_form.hpp>
 

@@ -14,7 +14,7 @@
 /// \endcode
 
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/named/bench/bench_options.hpp>
 #include <understudy/named/named_client.hpp>

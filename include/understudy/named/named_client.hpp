@@ -7,8 +7,8 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caller.hpp>
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/letter_port.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/detail/structures/leases/lease_calls.hpp>
 #include <understudy/structures/mailboxes.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>

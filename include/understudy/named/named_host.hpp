@@ -6,7 +6,7 @@
 
 #include <understudy/api/caller.hpp>
 #include <understudy/coordination/singleton.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/named/named_self.hpp>
 #include <understudy/status/events.hpp>
 #include <understudy/status/metric.hpp>

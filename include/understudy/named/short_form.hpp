@@ -15,7 +15,7 @@
 /// \endcode
 
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/named/named_self.hpp>
 

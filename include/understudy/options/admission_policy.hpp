@@ -5,7 +5,7 @@
 /// Lets the application decide which new nodes may enter the cluster.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstdint>
 #include <exception>

@@ -9,7 +9,7 @@
 /// from changes requires TLS. The key also cannot distinguish one node from another.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <array>
 #include <cstddef>

@@ -8,7 +8,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/options/tcp_options.hpp>
 
 #include <string>

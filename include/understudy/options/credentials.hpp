@@ -9,7 +9,7 @@
 /// files. Open connections continue with the certificate that they began with.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/detail/base/security/certificate_dates.hpp>
 #include <understudy/options/tls_files.hpp>
 
 #include <functional>

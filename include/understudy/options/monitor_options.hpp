@@ -7,8 +7,8 @@
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
-#include <understudy/detail/base/core/member_silent.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/members/member_silent.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/options/admission_policy.hpp>
 

@@ -14,7 +14,7 @@
 
 #include <understudy/api/config.hpp>
 #include <understudy/api/network_opener.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/options/tcp_options.hpp>
 #include <understudy/options/tcp_seed.hpp>
 

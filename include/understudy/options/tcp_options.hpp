@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/cluster/protocol/switchboard_options.hpp>
 #include <understudy/detail/runtime/timing/profiles.hpp>
 #include <understudy/options/cluster_key.hpp>

@@ -6,7 +6,7 @@
 
 #include <understudy/api/contact.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <string_view>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Describes a part: code of the application that runs inside a node (docs/reference/parts.md).
 
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

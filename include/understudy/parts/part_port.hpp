@@ -5,7 +5,7 @@
 /// The interface through which a node and the simulator call a part of any type.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 #include <understudy/options/forwarder_options.hpp>
 #include <understudy/options/monitor_options.hpp>
 #include <understudy/options/puller_options.hpp>

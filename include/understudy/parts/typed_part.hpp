@@ -4,7 +4,7 @@
 /// \file
 /// Puts a class of the application behind a `part_port`.
 
-#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 #include <understudy/parts/part_port.hpp>
 
 #include <cstddef>

@@ -14,7 +14,7 @@
 
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/node.hpp>
 #include <understudy/service/admin_options.hpp>

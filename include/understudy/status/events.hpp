@@ -6,7 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/node_event.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -3,7 +3,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
 
 #include <cstdint>

@@ -5,7 +5,7 @@
 /// A metric with its current values. The library and applications use the same type.
 
 #include <understudy/core/tools/latency_histogram.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstdint>
 #include <initializer_list>

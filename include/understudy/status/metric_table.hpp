@@ -12,11 +12,11 @@
 /// - `s.measures.store`: storage/counters.hpp
 /// - `s.measures.calls` and `s.reconciled`: request_forwarder/counters.hpp
 /// - `s.pulls`: listener_puller/counters.hpp
-/// - `s.connections`: core/connection_counters.hpp
+/// - `s.connections`: protocol/connection_counters.hpp
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/certificate_dates.hpp>
-#include <understudy/detail/base/core/error_counts.hpp>
+#include <understudy/detail/base/core/errors/error_counts.hpp>
+#include <understudy/detail/base/security/certificate_dates.hpp>
 #include <understudy/status/metric.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>

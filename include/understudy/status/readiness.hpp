@@ -4,7 +4,7 @@
 /// \file
 /// Finds the reason why a node is not ready, for surveys and health checks.
 
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/status/status.hpp>
 
 #include <cstdint>

@@ -12,12 +12,12 @@
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/detail/base/core/causes.hpp>
-#include <understudy/detail/base/core/certificate_dates.hpp>
-#include <understudy/detail/base/core/connection_counters.hpp>
-#include <understudy/detail/base/core/seam.hpp>
-#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/base/security/certificate_dates.hpp>
+#include <understudy/detail/cluster/protocol/connection_counters.hpp>
 #include <understudy/detail/cluster/replica/counters.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/cluster/storage/counters.hpp>
 #include <understudy/detail/engine/listener_puller/counters.hpp>
 #include <understudy/detail/engine/membership_monitor/leaving/leave_step.hpp>

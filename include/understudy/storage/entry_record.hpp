@@ -15,7 +15,7 @@
 /// stays readable.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/wire/codec.hpp>

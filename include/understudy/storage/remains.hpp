@@ -7,11 +7,11 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
-#include <understudy/detail/base/core/seam.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/storage/load_progress.hpp>
 
 #include <algorithm>
@@ -35,7 +35,8 @@ struct remains {
   log_index committed = {};            ///< the highest known commit index, even after the log's end
   std::vector<stored_run> stored = {}; ///< the first run may begin within the snapshot
   std::chrono::sys_seconds taken = {}; ///< when a running node was read; the epoch: unknown
-  std::string service = {}; ///< see core/service_name.hpp. A file has it from protocol version 7 on
+  std::string service
+      = {}; ///< see versions/service_name.hpp. A file has it from protocol version 7 on
   /// The command after the log's end, if a rescue has left it out. A restore never applies it, but
   /// sets aside the message of a named actor that would submit it again.
   std::optional<entry> failed = {};

@@ -6,7 +6,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/storage/load_progress.hpp>
 #include <understudy/storage/remains.hpp>
 

@@ -14,7 +14,7 @@
 /// never change.
 
 #include <understudy/core/usage_meter.hpp>
-#include <understudy/detail/base/core/library_message.hpp>
+#include <understudy/detail/base/core/tools/library_message.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/structures/tables/key_table.hpp>
 #include <understudy/machine.hpp>

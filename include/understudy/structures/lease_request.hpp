@@ -6,7 +6,7 @@
 
 #include <understudy/change.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/library_message.hpp>
+#include <understudy/detail/base/core/tools/library_message.hpp>
 #include <understudy/structures/contender.hpp>
 #include <understudy/structures/lease.hpp>
 

@@ -6,7 +6,7 @@
 ///
 /// Applications embed these types in their own. So a released type never gains a field.
 
-#include <understudy/detail/base/core/library_message.hpp>
+#include <understudy/detail/base/core/tools/library_message.hpp>
 #include <understudy/structures/job_table.hpp>
 #include <understudy/structures/lease.hpp>
 

@@ -7,7 +7,7 @@
 /// Applications embed these types in their own. So a released type never gains a field.
 
 #include <understudy/core/machine_version.hpp>
-#include <understudy/detail/base/core/library_message.hpp>
+#include <understudy/detail/base/core/tools/library_message.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/job_table.hpp>

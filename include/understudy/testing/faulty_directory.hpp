@@ -10,7 +10,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/testing/disks/disk_operation.hpp>
 #include <understudy/detail/testing/disks/faulty_disk.hpp>

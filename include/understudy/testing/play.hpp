@@ -5,7 +5,7 @@
 /// Executes the commands of a script in order, and compares their results with the recorded ones.
 /// The simulator checks all its rules after every event.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstddef>
 #include <cstdint>

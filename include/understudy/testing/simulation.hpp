@@ -21,7 +21,7 @@
 /// exception reports the violation, the events before it, and the status of each node.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/testing/simulator/first_machine.hpp>
 #include <understudy/detail/testing/simulator/simulated_run.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Executes many random runs on all cores, for the tests and the simulator's program.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/testing/sweeps/plan_cuts.hpp>
 #include <understudy/detail/testing/sweeps/run_plan.hpp>
 #include <understudy/detail/testing/sweeps/run_summary.hpp>

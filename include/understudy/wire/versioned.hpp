@@ -13,7 +13,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/wire/added_in.hpp>
 #include <understudy/wire/codec.hpp>

@@ -3,7 +3,7 @@
 // The service of the test `handlers`. Its transfers ask accounts, and its devices crash.
 // The variable VERSION selects version 2, and OWN_HANDLER installs a handler for SIGSEGV.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
 

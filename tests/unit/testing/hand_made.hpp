@@ -6,7 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/testing/simulator/invariants.hpp>
 #include <understudy/detail/testing/simulator/observation.hpp>
 

@@ -8,7 +8,7 @@
 // Helpers for options, tokens and metrics.
 #include <understudy/core/digest.hpp>
 #include <understudy/core/text_file.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/runtime/observe/metric_text.hpp>

@@ -5,7 +5,7 @@
 /// Checks a backup and describes its contents.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>

@@ -5,7 +5,7 @@
 /// Executes the admin commands of nodectl: chooses the nodes to ask, and prints their replies.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/runtime/recovery/remains_draft.hpp>
 #include <understudy/detail/service/admin/admin_table.hpp>
 #include <understudy/storage/remains_image.hpp>

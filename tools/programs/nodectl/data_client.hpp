@@ -4,8 +4,8 @@
 /// \file
 /// Sends the described requests of a service to its admin ports.
 
-#include <understudy/detail/base/core/causes.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/service/json/json_tree.hpp>
 
 #include "admin_client.hpp"

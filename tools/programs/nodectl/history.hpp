@@ -4,7 +4,7 @@
 /// \file
 /// Prints the commands in the logs of the nodes, for `nodectl history`.
 
-#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>
 
 #include "data_client.hpp"

@@ -4,7 +4,7 @@
 
 #include "http_admin_client.hpp"
 
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
 #include <understudy/detail/service/http/beast/stream.hpp>
 #include <understudy/detail/service/http/common_headers.hpp>

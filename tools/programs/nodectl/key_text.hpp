@@ -5,7 +5,7 @@
 /// Converts keys and values, which are any bytes, to and from lines of text and JSON.
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 
 #include <nlohmann/json.hpp>
 

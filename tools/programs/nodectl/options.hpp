@@ -5,7 +5,7 @@
 /// The command line of nodectl.
 
 #include <understudy/core/setting_table.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/admin/admin_table.hpp>
 #include <understudy/version.hpp>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Formats the replies of nodes as human-readable tables and sentences.
 
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Names the members of a combined machine, and addresses requests to them.
 
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/machine.hpp>
 

@@ -19,8 +19,8 @@
 /// From protocol 12 on, a ready-made structure runs in the version of the protocol. Its numbers
 /// here then select only its added fields.
 
-#include <understudy/detail/base/core/causes.hpp>
-#include <understudy/detail/base/core/structure_numbers.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/versions/structure_numbers.hpp>
 #include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/combined/member_tag.hpp>

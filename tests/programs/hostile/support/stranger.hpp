@@ -4,7 +4,7 @@
 /// \file
 /// A raw TCP peer that sends data which no node or client would send.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
 #include <understudy/detail/runtime/transport/dialer.hpp>
 

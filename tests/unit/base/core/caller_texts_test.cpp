@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/caller_texts.hpp>
+#include <understudy/detail/base/core/errors/caller_texts.hpp>
 
 #include <doctest/doctest.h>
 

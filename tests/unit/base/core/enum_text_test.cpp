@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/configuration.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/error_counts.hpp>
+#include <understudy/detail/base/core/errors/error_counts.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <doctest/doctest.h>
 

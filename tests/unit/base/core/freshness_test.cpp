@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/data_age.hpp>
-#include <understudy/detail/base/core/freshness.hpp>
+#include <understudy/detail/base/core/calls/data_age.hpp>
+#include <understudy/detail/base/core/calls/freshness.hpp>
 
 #include <doctest/doctest.h>
 

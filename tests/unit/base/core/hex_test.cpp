@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/base/core/errors/passing_refusal.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/coded_reason.hpp>
-#include <understudy/detail/base/core/public_text.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
+#include <understudy/detail/base/core/errors/public_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/carried_failure.hpp>
+#include <understudy/detail/base/machine/carried_failure.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/cluster/storage/snapshot_writer.hpp>

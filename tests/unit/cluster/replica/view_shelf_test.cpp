@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/data_age.hpp>
+#include <understudy/detail/base/core/calls/data_age.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/cluster/replica/view_shelf.hpp>
 #include <understudy/view.hpp>

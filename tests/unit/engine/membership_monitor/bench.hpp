@@ -6,9 +6,9 @@
 /// only when the test advances it.
 
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/routing.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/monitor.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <doctest/doctest.h>
 

@@ -8,10 +8,10 @@
 /// Uncommitted entries are lost or kept. An old leader briefly accepts proposals that never commit.
 /// Messages are lost, duplicated and delayed.
 
-#include <understudy/detail/base/core/routing.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/request_forwarder/client.hpp>
 #include <understudy/detail/engine/request_forwarder/forwarder.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/ensemble.hpp>
 #include <understudy/detail/runtime/actors/shell/batch_output.hpp>
+#include <understudy/detail/runtime/parts/ensemble.hpp>
 
 #include <doctest/doctest.h>
 

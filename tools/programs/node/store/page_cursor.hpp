@@ -4,7 +4,7 @@
 /// \file
 /// The cursor of a list. It has only letters and digits, so no encoder of a query changes it.
 
-#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 
 #include "../library.hpp"
 

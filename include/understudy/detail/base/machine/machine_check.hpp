@@ -7,9 +7,9 @@
 /// A compiler alone lists every requirement that the type does not meet. Here the first one fails a
 /// `static_assert`, in a function with the command or query in its name.
 
-#include <understudy/detail/base/core/recorded_layout.hpp>
-#include <understudy/detail/base/core/state_answerer.hpp>
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/base/machine/state_answerer.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/wire/codec.hpp>
 #include <understudy/wire/versioned.hpp>

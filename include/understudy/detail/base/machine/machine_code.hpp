@@ -10,7 +10,7 @@
 #include <understudy/core/machine_time.hpp>
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/usage_meter.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/layout_node.hpp>
 #include <understudy/machine.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Reads the dates of certificates.
 
-#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/detail/base/security/certificate_dates.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
 
 #include <chrono>

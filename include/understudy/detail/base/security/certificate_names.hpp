@@ -4,7 +4,7 @@
 /// \file
 /// Reads and compares the names in certificates.
 
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
 
 #include <algorithm>

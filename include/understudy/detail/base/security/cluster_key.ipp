@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
 #include <understudy/detail/base/security/secret_file.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/security/file_changes.hpp>
 #include <understudy/detail/base/security/tls_context.hpp>
 #include <understudy/options/credentials.hpp>

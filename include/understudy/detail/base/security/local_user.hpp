@@ -4,7 +4,7 @@
 /// \file
 /// Finds the user at the other end of a TCP connection within this computer (sock_diag(7)).
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>

@@ -8,7 +8,7 @@
 /// between.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include <fcntl.h>
 #include <openssl/crypto.h>

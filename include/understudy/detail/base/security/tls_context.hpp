@@ -8,7 +8,7 @@
 /// are not resumed, so each connection proves that the peer has its key.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/certificate_dates.hpp>
+#include <understudy/detail/base/security/certificate_dates.hpp>
 #include <understudy/detail/base/security/certificate_expiry.hpp>
 #include <understudy/detail/base/security/certificate_names.hpp>
 #include <understudy/detail/base/security/openssl.hpp>

@@ -5,7 +5,7 @@
 /// Describes the encoding of a type as data. wire/describe.hpp makes such descriptions.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/versioned.hpp>

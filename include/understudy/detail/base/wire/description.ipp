@@ -4,7 +4,7 @@
 /// \file
 /// Implements `description_builder`, and reads the names that the compiler has spelled.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/wire/description.hpp>
 
 #include <cxxabi.h>

@@ -8,8 +8,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/recorded_layout.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
 #include <understudy/detail/base/wire/layout_node.hpp>
 
 #include <cstdint>

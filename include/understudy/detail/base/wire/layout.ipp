@@ -5,8 +5,8 @@
 /// Implements `build_types`.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/deep_stack.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/base/wire/layout_comparison.hpp>
 #include <understudy/detail/base/wire/layout_tracer.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Builds the layout of a type from the values that its `serialize` passes to the archive.
 
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/description.hpp>
 #include <understudy/detail/base/wire/layout_node.hpp>
 

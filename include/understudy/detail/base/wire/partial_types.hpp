@@ -7,7 +7,7 @@
 /// A command with such a value would erase those fields. The bytes do not show which struct has
 /// them, so each struct of the application in the value counts.
 
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/shape.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/partial_types.hpp>
 #include <understudy/wire/codec.hpp>

@@ -17,7 +17,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/base/security/side.hpp>
 #include <understudy/detail/cluster/protocol/connection_options.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>

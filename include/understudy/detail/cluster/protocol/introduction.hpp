@@ -31,8 +31,8 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/security/certificate_names.hpp>
 #include <understudy/detail/base/security/nonce.hpp>
 #include <understudy/detail/base/security/side.hpp>

@@ -6,11 +6,11 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/connection_counters.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/security/nonce.hpp>
 #include <understudy/detail/base/security/side.hpp>
 #include <understudy/detail/cluster/protocol/channel.hpp>
+#include <understudy/detail/cluster/protocol/connection_counters.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
 #include <understudy/detail/cluster/protocol/hello.hpp>

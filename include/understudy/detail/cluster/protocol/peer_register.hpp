@@ -30,8 +30,8 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/protocol/start_report.hpp>
 #include <understudy/wire/codec.hpp>
 

@@ -6,7 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
 #include <understudy/detail/cluster/protocol/frame_kind.hpp>
 #include <understudy/wire/codec.hpp>

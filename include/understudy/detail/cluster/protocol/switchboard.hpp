@@ -21,9 +21,9 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/connection_counters.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/cluster/protocol/channel.hpp>
+#include <understudy/detail/cluster/protocol/connection_counters.hpp>
 #include <understudy/detail/cluster/protocol/dial_plan.hpp>
 #include <understudy/detail/cluster/protocol/disputes.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>

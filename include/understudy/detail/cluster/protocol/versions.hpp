@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/messages.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 
 #include <cstdint>
 

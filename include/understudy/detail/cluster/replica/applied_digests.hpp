@@ -13,7 +13,7 @@
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 
 #include <algorithm>
 #include <cstddef>

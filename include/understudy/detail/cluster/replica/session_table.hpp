@@ -21,9 +21,9 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/cluster/replica/reply_window.hpp>
 #include <understudy/wire/codec.hpp>
 

@@ -11,7 +11,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/state_check.hpp>
+#include <understudy/detail/base/machine/state_check.hpp>
 #include <understudy/detail/cluster/roster/layout_votes.hpp>
 
 #include <cstdint>

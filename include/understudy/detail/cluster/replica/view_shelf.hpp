@@ -8,7 +8,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/freshness.hpp>
+#include <understudy/detail/base/core/calls/freshness.hpp>
 
 #include <algorithm>
 #include <atomic>

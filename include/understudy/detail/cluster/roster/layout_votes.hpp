@@ -12,7 +12,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
 #include <understudy/wire/codec.hpp>

@@ -11,8 +11,8 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/layout_votes.hpp>
 #include <understudy/detail/cluster/roster/zone_failures.hpp>
 #include <understudy/roster/settings.hpp>

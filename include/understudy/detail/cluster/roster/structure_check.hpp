@@ -9,9 +9,9 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
-#include <understudy/detail/base/core/structure_numbers.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/structure_numbers.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 
 #include <algorithm>

@@ -8,10 +8,10 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/detail/base/core/sync_time.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/spread.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 
 #include <algorithm>
 #include <cstddef>

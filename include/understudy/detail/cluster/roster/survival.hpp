@@ -7,8 +7,8 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/spread.hpp>

@@ -5,9 +5,9 @@
 /// Decides at startup whether a node resumes from its store or starts under a new id.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/storage/any_store.hpp>
 
 #include <utility>

@@ -21,7 +21,7 @@
 /// Numbers have 20 digits, so that the names sort by number.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 
 #include <algorithm>

@@ -6,10 +6,10 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
 #include <understudy/detail/base/core/tools/deep_stack.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/wire/codec.hpp>
 

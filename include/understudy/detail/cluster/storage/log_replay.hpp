@@ -8,7 +8,7 @@
 /// records at the end, the rest is still a state that the log once had.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/detail/cluster/storage/record.hpp>
 #include <understudy/detail/cluster/storage/record_reader.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// A directory of a real file system.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>

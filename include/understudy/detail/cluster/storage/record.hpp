@@ -23,7 +23,7 @@
 /// hashing a payload wherever data resembles a header, by chance or by design.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 /// Remembers where the entries are in the segments, so that a node need not keep them in memory.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/detail/cluster/storage/record.hpp>

@@ -9,7 +9,7 @@
 /// log. In this way a new segment cuts off a torn write without overwriting it.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/cluster/storage/file_header.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/new_file.hpp>

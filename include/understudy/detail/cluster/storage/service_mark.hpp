@@ -8,7 +8,7 @@
 /// they do not know, but never look into `aside-N/`, so they still start in this directory.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/new_file.hpp>
 

@@ -9,8 +9,8 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/file_header.hpp>

@@ -5,8 +5,8 @@
 /// Lets other threads write snapshots to the disk while the log continues.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/file_draft.hpp>
 #include <understudy/detail/cluster/storage/file_header.hpp>

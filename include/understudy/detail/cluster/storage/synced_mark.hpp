@@ -11,7 +11,7 @@
 /// the mark is certainly damaged. After a power failure the mark may be outdated or torn.
 /// Recovery then cuts off any damage that it cannot distinguish from a torn write.
 
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/cluster/storage/file_header.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/record.hpp>

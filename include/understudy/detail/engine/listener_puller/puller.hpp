@@ -22,7 +22,7 @@
 /// knows the age of its data.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/cluster/roster/majority.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>

@@ -7,7 +7,7 @@
 /// The ways overlap, because a node that is about to bootstrap joins as soon as it finds a cluster.
 /// They share one list of seeds.
 
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/detail/cluster/roster/layout_votes.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/admission.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/entering.hpp>

@@ -6,8 +6,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/sync_time.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/admission.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/relocating.hpp>
 #include <understudy/detail/engine/membership_monitor/leaving/dropping.hpp>

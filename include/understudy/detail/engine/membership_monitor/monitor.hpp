@@ -9,7 +9,7 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/admin_handler.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/divergence_watch.hpp>

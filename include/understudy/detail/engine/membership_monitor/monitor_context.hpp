@@ -8,7 +8,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/journal.hpp>
 #include <understudy/detail/engine/membership_monitor/signs.hpp>

@@ -6,7 +6,7 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/cluster/roster/role_of.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 

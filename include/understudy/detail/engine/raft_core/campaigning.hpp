@@ -5,8 +5,8 @@
 /// Implements the candidate, in the pre-vote and in the vote (§5.2, §9.6 of the thesis).
 
 #include <understudy/core/messages.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 
 #include <algorithm>
 #include <set>

@@ -14,7 +14,7 @@
 /// A new leader knows of no number, so each sender begins again with its oldest open command.
 
 #include <understudy/core/settings.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 
 #include <algorithm>
 #include <unordered_map>

@@ -13,8 +13,8 @@
 /// only its reserve (storage/snapshot_space.hpp).
 
 #include <understudy/core/notices.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/purging.hpp>
 #include <understudy/detail/engine/raft_core/retention.hpp>
 #include <understudy/detail/engine/raft_core/snapshot_orders.hpp>

@@ -11,13 +11,13 @@
 /// Sections (§) are of the Raft paper (Ongaro and Ousterhout 2014) unless the thesis is named.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/announcer.hpp>
 #include <understudy/detail/engine/raft_core/commit_notes.hpp>
 #include <understudy/detail/engine/raft_core/compaction.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
 #include <understudy/detail/engine/raft_core/disk_watch.hpp>
 #include <understudy/detail/engine/raft_core/first_entries.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/leader_sight.hpp>
 #include <understudy/detail/engine/raft_core/pull_intake.hpp>
 #include <understudy/detail/engine/raft_core/pull_server.hpp>

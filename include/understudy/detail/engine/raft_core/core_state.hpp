@@ -6,13 +6,13 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
-#include <understudy/detail/base/core/starts.hpp>
-#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/engine/raft_core/abstention.hpp>
 #include <understudy/detail/engine/raft_core/counters.hpp>
 #include <understudy/detail/engine/raft_core/durability.hpp>

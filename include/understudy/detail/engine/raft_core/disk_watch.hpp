@@ -8,7 +8,7 @@
 
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/engine/raft_core/durability.hpp>
 
 #include <algorithm>

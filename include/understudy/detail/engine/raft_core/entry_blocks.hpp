@@ -4,7 +4,7 @@
 /// \file
 /// Keeps the entries of a log in memory.
 
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/entry_run.hpp>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 /// Implements the follower: a voter between elections, or a listener.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/detail/base/core/sync_time.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
 #include <understudy/detail/engine/raft_core/schedule.hpp>
 

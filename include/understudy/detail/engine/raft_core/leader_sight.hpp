@@ -7,7 +7,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/freshness.hpp>
+#include <understudy/detail/base/core/calls/freshness.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
 #include <understudy/detail/engine/raft_core/pull_server.hpp>
 #include <understudy/detail/engine/raft_core/roles.hpp>

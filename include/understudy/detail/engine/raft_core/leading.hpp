@@ -5,15 +5,15 @@
 /// Takes proposals as the leader, replicates them and determines what is committed.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
-#include <understudy/detail/base/core/sync_time.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/cluster/roster/zone_failures.hpp>
 #include <understudy/detail/engine/raft_core/command_order.hpp>
 #include <understudy/detail/engine/raft_core/commit_timer.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/read_lease.hpp>
 #include <understudy/detail/engine/raft_core/reads.hpp>
 #include <understudy/detail/engine/raft_core/replacement.hpp>

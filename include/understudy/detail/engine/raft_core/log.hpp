@@ -4,14 +4,14 @@
 /// \file
 /// The raft core's view of the log: every entry since a base, and the configurations among them.
 
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/entry_run.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/storage/term_runs.hpp>
 #include <understudy/detail/engine/raft_core/entry_blocks.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/stored_runs.hpp>
 
 #include <algorithm>

@@ -6,9 +6,9 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/detail/base/core/log/log_space.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/core/tools/flow_window.hpp>
 #include <understudy/detail/engine/raft_core/chunk_window.hpp>
 

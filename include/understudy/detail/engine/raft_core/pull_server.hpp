@@ -10,9 +10,9 @@
 /// heartbeat nor as a vote. A puller that lags can allow several replies in a row with `pull_more`.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 
 #include <algorithm>
 #include <chrono>

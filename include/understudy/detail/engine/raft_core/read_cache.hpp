@@ -10,8 +10,8 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/detail/base/core/log/entry_run.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,8 +5,8 @@
 /// Sends the leader's entries and snapshots to its peers (§5.3, §7).
 
 #include <understudy/core/messages.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/progress.hpp>
 
 #include <algorithm>

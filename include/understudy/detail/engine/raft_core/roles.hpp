@@ -4,11 +4,11 @@
 /// \file
 /// Holds a node's role and performs role changes (§5.1).
 
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/engine/raft_core/campaigning.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
 #include <understudy/detail/engine/raft_core/following.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/leading.hpp>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -5,8 +5,8 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/durability.hpp>
+#include <understudy/detail/engine/raft_core/hot_path.hpp>
 
 #include <deque>
 #include <string>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -3,10 +3,10 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/calls/http_caller.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/payload_pool.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/core/tools/flow_window.hpp>
 #include <understudy/detail/engine/request_forwarder/call_origin.hpp>
 

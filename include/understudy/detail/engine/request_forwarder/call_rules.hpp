@@ -4,7 +4,7 @@
 /// \file
 /// States which phases and flags an open call may have. The simulator checks these rules.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/engine/request_forwarder/call.hpp>
 
 #include <variant>

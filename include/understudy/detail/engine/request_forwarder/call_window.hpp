@@ -13,8 +13,8 @@
 /// the table still detects duplicates, so the command is never applied twice.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <algorithm>
 #include <cstddef>

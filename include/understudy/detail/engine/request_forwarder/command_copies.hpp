@@ -11,7 +11,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/request_body.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 
 #include <algorithm>
 #include <chrono>

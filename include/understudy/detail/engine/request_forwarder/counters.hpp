@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/error_counts.hpp>
+#include <understudy/detail/base/core/errors/error_counts.hpp>
 
 #include <cstdint>
 

@@ -22,9 +22,9 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/core/refusal.hpp>
-#include <understudy/detail/base/core/causes.hpp>
-#include <understudy/detail/base/core/data_age.hpp>
-#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/base/core/calls/data_age.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/errors/passing_refusal.hpp>
 #include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 #include <understudy/detail/engine/request_forwarder/command_copies.hpp>

@@ -13,7 +13,7 @@
 /// at their indexes.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -9,7 +9,7 @@
 /// no value, and a receiver can distinguish old messages from new messages.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -4,9 +4,9 @@
 /// \file
 /// Declares the calls behind `named::request` and `named::query`.
 
-#include <understudy/detail/base/core/letter_port.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/serving_actor.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/named/named_client.hpp>
 
 #include <cstddef>

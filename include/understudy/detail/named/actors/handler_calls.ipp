@@ -7,7 +7,7 @@
 /// An earlier attempt may have sent the same request, and only `mailboxes` knows that. So a handler
 /// can commit after an error only if `mailboxes` or the target has refused the request.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/handler_calls.hpp>
 #include <understudy/detail/named/actors/named_client.ipp>
 #include <understudy/detail/named/actors/open_calls.hpp>

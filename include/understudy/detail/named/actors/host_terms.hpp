@@ -4,7 +4,7 @@
 /// \file
 /// Checks the kinds and the options of a host, and derives its terms from them.
 
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/structures/checks.hpp>

@@ -4,8 +4,8 @@
 /// \file
 /// Runs the `mail::sender` and the `name_reader` of a node or client, and offers them to actors.
 
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/fresh_seed.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
 #include <understudy/detail/named/mailboxes/stored_kinds.hpp>
 #include <understudy/detail/named/sender/name_reader.hpp>

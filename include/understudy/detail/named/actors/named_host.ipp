@@ -4,7 +4,7 @@
 /// \file
 /// Runs a `mail::host` as a singleton whose lock is its own lease, which the keeper renews.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/cluster/replica/state_checks.hpp>
 #include <understudy/detail/named/actors/actor_activation.hpp>
 #include <understudy/detail/named/actors/handler_calls.ipp>

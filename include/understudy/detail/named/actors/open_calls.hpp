@@ -5,9 +5,9 @@
 /// Tracks the calls for which the handlers of one named actor wait.
 
 #include <understudy/core/request_body.hpp>
-#include <understudy/detail/base/core/letter_port.hpp>
 #include <understudy/detail/named/actors/blocking_pool.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/detail/named/sender/attempt_journal.hpp>
 #include <understudy/detail/runtime/api/member_route.hpp>
 #include <understudy/structures/mailboxes/kind.hpp>

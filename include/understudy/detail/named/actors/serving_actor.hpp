@@ -14,7 +14,7 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/submission.hpp>

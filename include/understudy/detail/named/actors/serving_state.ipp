@@ -4,8 +4,8 @@
 /// \file
 /// Begins the messages of a named actor, collects their effects, and reports their results.
 
-#include <understudy/detail/base/core/coded_reason.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/serving_actor.hpp>
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 /// Runs the log, the host, the sender and the actors of a test bench in turns, and moves their
 /// time.
 
-#include <understudy/detail/base/core/caller_texts.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/errors/caller_texts.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/named_host.ipp>
 #include <understudy/detail/named/bench/bench_front.hpp>
 #include <understudy/detail/named/bench/bench_host.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Decides for one kind which results are failed attempts, and when their messages run again.
 
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 
 #include <algorithm>

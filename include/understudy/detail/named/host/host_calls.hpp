@@ -4,7 +4,7 @@
 /// \file
 /// Checks each reply to a host for a sign that the host cannot continue under its lease.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/named/host/host_driver.hpp>
 #include <understudy/detail/named/host/remarks.hpp>
 #include <understudy/detail/named/mailboxes/kind_census.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Commits the results of a host in batches, and acts on their verdicts.
 
-#include <understudy/detail/base/core/caller_texts.hpp>
+#include <understudy/detail/base/core/errors/caller_texts.hpp>
 #include <understudy/detail/named/host/aside_log.hpp>
 #include <understudy/detail/named/host/lifecycle.hpp>
 

@@ -4,8 +4,8 @@
 /// \file
 /// Lists the messages, results and carried commands in the commands of `mailboxes`.
 
-#include <understudy/detail/base/core/command_part.hpp>
 #include <understudy/detail/named/mailboxes/caller_requests.hpp>
+#include <understudy/detail/named/mailboxes/command_part.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
 #include <understudy/detail/structures/combined/command_group.hpp>

@@ -5,8 +5,8 @@
 /// Defines the requests of hosts that later versions of `mailboxes` have added.
 
 #include <understudy/core/machine_version.hpp>
-#include <understudy/detail/base/core/hex.hpp>
-#include <understudy/detail/base/core/member_silent.hpp>
+#include <understudy/detail/base/core/members/member_silent.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 #include <understudy/detail/structures/combined/command_group.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Sums up which kinds and messages the hosts have, for the reply to `read_layouts`.
 
-#include <understudy/detail/base/core/recorded_layout.hpp>
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 /// layout, which has only the messages. The hosts check it, and then replace it.
 
 #include <understudy/core/machine_version.hpp>
-#include <understudy/detail/base/core/recorded_layout.hpp>
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <cstddef>

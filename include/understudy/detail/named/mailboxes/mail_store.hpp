@@ -8,7 +8,7 @@
 /// use. Otherwise each file with named actors would take twice as long to read its headers.
 
 #include <understudy/core/cow_map.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/named/mailboxes/answer_table.hpp>
 #include <understudy/detail/named/mailboxes/change_table.hpp>
 #include <understudy/detail/named/mailboxes/idempotency_table.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>

@@ -6,7 +6,7 @@
 
 #include <understudy/core/cow_map.hpp>
 #include <understudy/core/cow_set.hpp>
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/pause_table.hpp>
 #include <understudy/detail/named/mailboxes/salt_table.hpp>
 #include <understudy/detail/named/mailboxes/stored_message.hpp>

@@ -5,7 +5,7 @@
 /// Takes the batches of callers, and detects a repeated message by its idempotency key.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/structures/checks.hpp>

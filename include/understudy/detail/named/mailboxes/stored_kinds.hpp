@@ -4,7 +4,7 @@
 /// \file
 /// Lets a node check its kinds against its own copy of `mailboxes`.
 
-#include <understudy/detail/base/core/state_check.hpp>
+#include <understudy/detail/base/machine/state_check.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/named/mailboxes/kind_types.hpp>
 #include <understudy/structures/mailboxes.hpp>

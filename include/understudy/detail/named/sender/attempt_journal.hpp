@@ -5,7 +5,7 @@
 /// Keeps the results of an attempt's queries until its next request takes them to `mailboxes`.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
 
 #include <cstdint>

@@ -9,7 +9,7 @@
 /// names whose parked callers need a new read.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 #include <understudy/detail/named/sender/state_queries.hpp>
 #include <understudy/detail/structures/polling/log_follower.hpp>

@@ -12,8 +12,8 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/causes.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/named/sender/attempt_journal.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 #include <understudy/detail/named/sender/name_windows.hpp>

@@ -5,7 +5,7 @@
 /// Asks `mailboxes` for the facts with which a sender refuses a message clearly.
 
 #include <understudy/core/refusal.hpp>
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/pause_table.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 

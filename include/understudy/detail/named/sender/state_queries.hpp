@@ -7,8 +7,8 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
-#include <understudy/detail/base/core/letter_port.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
 #include <cstdint>

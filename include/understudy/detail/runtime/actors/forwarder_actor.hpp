@@ -13,8 +13,8 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_messages.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
-#include <understudy/detail/base/core/passing_refusal.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
+#include <understudy/detail/base/core/errors/passing_refusal.hpp>
 #include <understudy/detail/engine/request_forwarder/call_lobby.hpp>
 #include <understudy/detail/engine/request_forwarder/forwarder.hpp>
 #include <understudy/detail/engine/request_forwarder/ticket_table.hpp>

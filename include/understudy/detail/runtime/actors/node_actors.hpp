@@ -6,7 +6,6 @@
 
 #include <understudy/api/contact.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/routing.hpp>
 #include <understudy/detail/base/core/tools/fresh_seed.hpp>
 #include <understudy/detail/runtime/actors/member_handles.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
@@ -15,6 +14,7 @@
 #include <understudy/detail/runtime/actors/shell/node_context.hpp>
 #include <understudy/detail/runtime/actors/shell/workplace.hpp>
 #include <understudy/detail/runtime/actors/supervisor.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -9,8 +9,7 @@
 /// supervisor notifies the components. Within one process that happens immediately.
 
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/routing.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/base/wire/polymorphic.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
 #include <understudy/detail/runtime/actors/shell/incarnations.hpp>
@@ -18,6 +17,7 @@
 #include <understudy/detail/runtime/actors/shell/message_types.hpp>
 #include <understudy/detail/runtime/actors/shell/node_context.hpp>
 #include <understudy/detail/runtime/observe/event_context.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 #include <understudy/status/events.hpp>
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/coded_reason.hpp>
+#include <understudy/detail/base/core/errors/coded_reason.hpp>
 
 #include <cstdint>
 #include <string>

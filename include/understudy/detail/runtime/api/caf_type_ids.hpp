@@ -8,7 +8,7 @@
 /// list must stay complete when a later release adds requests.
 
 #include <understudy/api/caf_version.hpp>
-#include <understudy/detail/base/core/library_message.hpp>
+#include <understudy/detail/base/core/tools/library_message.hpp>
 
 #include <cstdint>
 #include <cstdio>

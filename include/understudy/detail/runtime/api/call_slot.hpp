@@ -4,7 +4,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/calls/http_caller.hpp>
 
 #include <array>
 #include <concepts>

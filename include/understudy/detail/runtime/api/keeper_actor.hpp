@@ -4,7 +4,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/own_threads.hpp>
 
 #include <memory>

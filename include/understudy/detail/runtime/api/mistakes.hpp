@@ -10,7 +10,7 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 
 #include <cstddef>
 #include <functional>

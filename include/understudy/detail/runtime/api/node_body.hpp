@@ -13,7 +13,7 @@
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/call_slot.hpp>
 #include <understudy/detail/runtime/api/mistakes.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>

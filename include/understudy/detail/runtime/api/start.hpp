@@ -11,7 +11,7 @@
 #include <understudy/api/node_options.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/options/forwarder_options.hpp>
 

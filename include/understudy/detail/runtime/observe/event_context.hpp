@@ -6,7 +6,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/node_event.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 
 #include <string>
 #include <utility>

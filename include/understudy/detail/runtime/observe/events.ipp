@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/base/core/member_name.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/observe/stderr_lines.hpp>
 #include <understudy/status/events.hpp>
 

@@ -5,7 +5,7 @@
 /// Validates metrics, because Prometheus discards a whole scrape that has one malformed line.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/status/metric.hpp>
 
 #include <algorithm>

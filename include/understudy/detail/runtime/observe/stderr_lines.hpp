@@ -7,7 +7,7 @@
 /// An unread pipe or a stopped terminal blocks the thread that writes to it. So lines that do not
 /// fit are dropped and counted.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <fcntl.h>

@@ -4,7 +4,7 @@
 /// \file
 /// The options of a program with their two spellings, and their text for `--help`.
 
-#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/runtime/options/option_values.hpp>
 
 #include <sstream>

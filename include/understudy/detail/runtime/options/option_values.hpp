@@ -5,7 +5,7 @@
 /// Converts between the variable of an option and text.
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/options/program_option.hpp>
 
 #include <array>

@@ -5,7 +5,7 @@
 /// Counts the calls that a part refuses, and completes its replies.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/error_counts.hpp>
+#include <understudy/detail/base/core/errors/error_counts.hpp>
 
 #include <functional>
 #include <utility>

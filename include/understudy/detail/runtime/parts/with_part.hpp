@@ -7,7 +7,7 @@
 /// Both run in one thread. So a message that the part passes on keeps its place among the messages
 /// that bypass the part.
 
-#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 #include <understudy/detail/runtime/parts/running_part.hpp>
 
 #include <memory>

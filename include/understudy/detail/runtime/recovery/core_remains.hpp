@@ -5,9 +5,9 @@
 /// Takes the data of a running node from its raft core.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/detail/base/core/log/entry_run.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/storage/remains.hpp>
 

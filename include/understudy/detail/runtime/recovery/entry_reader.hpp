@@ -5,7 +5,7 @@
 /// Reads the log of a node's remains piece by piece, from files and from memory.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/storage/remains.hpp>
 
 #include <algorithm>

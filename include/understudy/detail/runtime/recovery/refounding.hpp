@@ -22,7 +22,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
 #include <understudy/detail/base/wire/layout.hpp>

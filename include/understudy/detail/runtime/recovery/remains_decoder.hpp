@@ -7,8 +7,8 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/cluster/storage/image_stream.hpp>
 #include <understudy/detail/runtime/recovery/entry_reader.hpp>
 #include <understudy/detail/runtime/recovery/remains_content.hpp>

@@ -5,7 +5,7 @@
 /// Writes a remains file piece by piece, and gives it its name only when it is complete.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/runtime/recovery/remains_decoder.hpp>

@@ -7,7 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/runtime/recovery/entry_reader.hpp>
 #include <understudy/detail/runtime/recovery/remains_format.hpp>
 #include <understudy/storage/entry_record.hpp>

@@ -33,8 +33,8 @@
 ///
 /// A node cannot resume from this file under its old id, because a copy must never vote again.
 
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

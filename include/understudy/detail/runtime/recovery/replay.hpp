@@ -7,7 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/runtime/recovery/entry_reader.hpp>
 #include <understudy/storage/load_progress.hpp>

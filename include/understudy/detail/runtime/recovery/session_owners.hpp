@@ -5,8 +5,8 @@
 /// Finds the member behind the session of a logged command.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/runtime/recovery/entry_reader.hpp>
 #include <understudy/storage/remains.hpp>

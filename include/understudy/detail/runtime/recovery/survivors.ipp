@@ -4,7 +4,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/raft_core/quorum.hpp>
 #include <understudy/storage/survivors.hpp>

@@ -13,9 +13,9 @@
 #include <understudy/core/random.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
-#include <understudy/detail/base/core/member_place.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/members/member_place.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/cluster/replica/view_publisher.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>

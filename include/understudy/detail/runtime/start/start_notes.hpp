@@ -4,13 +4,13 @@
 /// \file
 /// Keeps the notes in a node's directory by which members detect copied and outdated directories.
 ///
-/// `core/starts.hpp` explains the notes. Only a node with a `directory` has them.
+/// `members/starts.hpp` explains the notes. Only a node with a `directory` has them.
 
 #include <understudy/api/network_opener.hpp>
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/cluster/storage/peer_file.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/cluster/storage/start_file.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/observe/metric_check.hpp>
 #include <understudy/detail/runtime/observe/metric_text.hpp>
 #include <understudy/status/metric.hpp>

@@ -5,7 +5,7 @@
 /// Describes the work that a cluster leaves to its operator: wishes without an effect, and updates.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>

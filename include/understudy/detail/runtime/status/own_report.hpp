@@ -5,7 +5,7 @@
 /// Makes the report that a node sends in a survey.
 
 #include <understudy/core/member_report.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/engine/membership_monitor/monitor.hpp>
 #include <understudy/detail/engine/membership_monitor/seats/sentences.hpp>
 #include <understudy/status/readiness.hpp>

@@ -9,11 +9,11 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/connection_counters.hpp>
-#include <understudy/detail/base/core/error_counts.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
-#include <understudy/detail/base/core/starts.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/errors/error_counts.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
+#include <understudy/detail/cluster/protocol/connection_counters.hpp>
 #include <understudy/detail/cluster/roster/role_of.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>

@@ -8,7 +8,7 @@
 /// not answer.
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/runtime/transport/blocking_call.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Lets an event loop wait for a timer or an event counter of the kernel, beside its sockets.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <caf/io/network/default_multiplexer.hpp>
 #include <caf/io/network/event_handler.hpp>

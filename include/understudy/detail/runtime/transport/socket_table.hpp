@@ -8,7 +8,7 @@
 /// directly to the socket, and CAF only gets the part that does not fit there.
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
 #include <understudy/detail/cluster/protocol/switchboard_outbox.hpp>
 #include <understudy/detail/runtime/transport/read_size.hpp>

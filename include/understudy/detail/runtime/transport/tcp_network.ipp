@@ -3,8 +3,8 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/security/tls_context.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/cluster/protocol/introduction.hpp>

@@ -8,7 +8,7 @@
 /// that. A dead or paused peer takes no data.
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <fcntl.h>

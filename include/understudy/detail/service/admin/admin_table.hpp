@@ -8,7 +8,7 @@
 /// come from nodectl's help. A test compares the routes with docs/reference/admin.md. `port_guard`
 /// demands a token of the admin port for each row.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <cstdint>

@@ -6,7 +6,7 @@
 
 #include <understudy/api/rescue.hpp>
 #include <understudy/core/roster_change.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/status/open_steps.hpp>
 #include <understudy/detail/service/admin/admin_call.hpp>
 #include <understudy/detail/service/admin/admin_events.hpp>

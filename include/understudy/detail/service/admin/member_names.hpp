@@ -5,10 +5,10 @@
 /// Converts between member ids and member names.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/status/status.hpp>

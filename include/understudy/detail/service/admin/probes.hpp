@@ -4,7 +4,7 @@
 /// \file
 /// The responses to `/livez` and `/readyz`.
 
-#include <understudy/detail/base/core/public_text.hpp>
+#include <understudy/detail/base/core/errors/public_text.hpp>
 #include <understudy/detail/service/admin/status_json.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>

@@ -5,7 +5,7 @@
 /// Converts a node's status to JSON. Ids are strings, because many JSON parsers cannot represent
 /// 64-bit numbers.
 
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/engine/membership_monitor/leaving/leave_step.hpp>
 #include <understudy/status/readiness.hpp>
 #include <understudy/status/status.hpp>

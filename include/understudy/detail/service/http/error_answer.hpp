@@ -5,7 +5,7 @@
 /// Builds error responses from the table in http_errors.hpp.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/public_text.hpp>
+#include <understudy/detail/base/core/errors/public_text.hpp>
 #include <understudy/detail/service/http/http_errors.hpp>
 #include <understudy/http/http_message.hpp>
 

@@ -10,8 +10,8 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 /// \file
 /// A table of routes. It dispatches requests and generates the documentation.
 
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/write_headers.hpp>
 #include <understudy/http/http_message.hpp>

@@ -8,7 +8,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/service/http/cors_rules.hpp>
 #include <understudy/detail/service/http/http_limits.hpp>

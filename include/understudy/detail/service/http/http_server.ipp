@@ -4,8 +4,8 @@
 //
 // Listens on a port, and accepts its connections. beast/connection.hpp serves them.
 
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/http/beast/connection.hpp>
 #include <understudy/detail/service/http/beast/port_state.hpp>
 #include <understudy/detail/service/http/http_server.hpp>

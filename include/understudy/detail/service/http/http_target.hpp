@@ -5,8 +5,8 @@
 /// Decodes and encodes the target of a request: its path and its query (RFC 3986).
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/hex.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>

@@ -7,7 +7,7 @@
 /// This interface hides Asio, which is slow to compile.
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstddef>
 #include <cstdint>

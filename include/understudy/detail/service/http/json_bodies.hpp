@@ -5,8 +5,8 @@
 /// Parses JSON request bodies. An unknown field is an error that names the field.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/http/call_parameters.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/http/json_check.hpp>

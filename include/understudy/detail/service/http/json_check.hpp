@@ -6,7 +6,7 @@
 /// and needs many times the memory of the text.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Describes a table of routes as an OpenAPI 3.0 document.
 
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/service/http/body_types.hpp>
 #include <understudy/detail/service/http/common_headers.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>

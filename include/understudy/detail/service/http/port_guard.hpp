@@ -4,7 +4,7 @@
 /// \file
 /// Checks the caller, the origin and the host of each request, before an API receives it.
 
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/service/http/cors_rules.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/own_site.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// The options that both the HTTP port and the admin port have, and the URL of a port.
 
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 
 #include <unistd.h>

@@ -5,7 +5,7 @@
 /// Serves the routes that open, keep and close the sessions of HTTP callers.
 
 #include <understudy/api/calls.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/service/http/body_types.hpp>
 #include <understudy/detail/service/http/call_parameters.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>

@@ -11,8 +11,8 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/hex.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>
 
 #include <array>

@@ -5,7 +5,7 @@
 /// Makes any response of an application one valid HTTP message (RFC 9110 and 9112).
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 

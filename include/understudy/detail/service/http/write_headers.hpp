@@ -7,8 +7,8 @@
 /// If the node ignored such a header, it would apply a write that the caller has ruled out.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 /// Lists the requests of a service by their names, and encodes them from JSON.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/json/converter.hpp>
 #include <understudy/json/service_description.hpp>
 

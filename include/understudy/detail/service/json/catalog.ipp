@@ -4,9 +4,9 @@
 /// \file
 /// Implements `catalog`.
 
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/seam.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/catalog.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Repeats the passes of `json_reader` and `json_writer` until their result is complete.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/http/json_check.hpp>
 #include <understudy/detail/service/json/converter.hpp>
 #include <understudy/detail/service/json/json_reader.hpp>

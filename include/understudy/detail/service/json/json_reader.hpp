@@ -4,8 +4,8 @@
 /// \file
 /// Checks a JSON tree against a description, and encodes it.
 
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/conversion.hpp>
 #include <understudy/detail/service/json/initial_values.hpp>

@@ -6,7 +6,7 @@
 /// time in nanoseconds.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 
 #include <nlohmann/json.hpp>

@@ -5,8 +5,8 @@
 /// Names the command of a log entry, and the messages and commands that it carries.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/detail/base/core/command_part.hpp>
 #include <understudy/detail/base/wire/members.hpp>
+#include <understudy/detail/named/mailboxes/command_part.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/mail_json.hpp>
 

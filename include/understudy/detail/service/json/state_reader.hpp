@@ -7,8 +7,8 @@
 /// It is stricter than a request, because an unknown or a missing field would silently lose data.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/conversion.hpp>
 #include <understudy/detail/service/json/converter.hpp>

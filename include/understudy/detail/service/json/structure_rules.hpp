@@ -4,7 +4,7 @@
 /// \file
 /// Decides who may send the requests of the ready-made structures as JSON.
 
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 
 #include <algorithm>
 #include <initializer_list>

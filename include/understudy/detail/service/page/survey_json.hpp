@@ -5,8 +5,8 @@
 /// Writes a survey as JSON for the page. Ids are strings, because they do not fit into a double.
 
 #include <understudy/core/setting_table.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
-#include <understudy/detail/base/core/public_text.hpp>
+#include <understudy/detail/base/core/errors/public_text.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>

@@ -4,8 +4,8 @@
 /// \file
 /// Implements `admin_port`.
 
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/detail/service/admin/leave_wish.hpp>
 #include <understudy/detail/service/admin/load_state.hpp>

@@ -5,7 +5,7 @@
 /// Implements `run_service` and `start_service`. Reads the command line, and verifies a backup or
 /// runs the process.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/base/core/tools/thread_room.hpp>
 #include <understudy/detail/base/wire/polymorphic.hpp>

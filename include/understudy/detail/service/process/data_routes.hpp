@@ -4,7 +4,7 @@
 /// \file
 /// Serves the routes of the admin port that show and change the data of any service.
 
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/service/admin/admin_api.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/mail_json.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Sends HTTP requests with JSON bodies to a node, as commands, queries and messages.
 
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/service/http/call_parameters.hpp>
 #include <understudy/detail/service/http/entity_tags.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>

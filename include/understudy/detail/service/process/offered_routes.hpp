@@ -4,7 +4,7 @@
 /// \file
 /// Serves the requests of `admin_options::offers` on the second port, and their OpenAPI document.
 
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/service/http/http_routes.hpp>
 #include <understudy/detail/service/http/openapi.hpp>
 #include <understudy/detail/service/http/session_routes.hpp>

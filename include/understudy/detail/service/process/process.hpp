@@ -4,7 +4,7 @@
 /// \file
 /// Orders the steps of a service's life: it loads its node, serves, drains and stops.
 
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/runtime/observe/metric_text.hpp>
 #include <understudy/detail/service/admin/load_state.hpp>

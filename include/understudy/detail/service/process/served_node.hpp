@@ -4,7 +4,7 @@
 /// \file
 /// Routes the requests of both ports to one node.
 
-#include <understudy/detail/base/core/public_text.hpp>
+#include <understudy/detail/base/core/errors/public_text.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/runtime/observe/metric_check.hpp>

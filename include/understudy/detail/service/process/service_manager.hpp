@@ -8,7 +8,7 @@
 /// to write it themselves, which saves the node a library. Without the variable nothing is sent.
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <sys/socket.h>

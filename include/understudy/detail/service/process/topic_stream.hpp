@@ -5,7 +5,7 @@
 /// Sends the events of topics to an HTTP caller, as server-sent events.
 
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/event_stream.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>

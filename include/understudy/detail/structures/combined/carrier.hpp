@@ -7,7 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/carried_failure.hpp>
+#include <understudy/detail/base/machine/carried_failure.hpp>
 #include <understudy/machine.hpp>
 
 #include <concepts>

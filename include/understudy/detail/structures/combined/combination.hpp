@@ -8,7 +8,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/structures/combined/carrier.hpp>

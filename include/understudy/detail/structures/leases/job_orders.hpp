@@ -6,7 +6,7 @@
 
 #include <understudy/coordination/held_job.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/structures/leases/lease_calls.hpp>
 #include <understudy/detail/structures/leases/lease_handler.hpp>
 #include <understudy/structures/lease_request.hpp>

@@ -6,7 +6,7 @@
 
 #include <understudy/api/caller.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/structures/lease_request.hpp>
 

@@ -6,8 +6,8 @@
 
 #include <understudy/api/watch_cursor.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/seam.hpp>
 #include <understudy/detail/base/core/tools/fresh_seed.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/open_endings.hpp>
 #include <understudy/detail/structures/leases/lease_clock.hpp>
 #include <understudy/detail/structures/leases/lease_handler.hpp>

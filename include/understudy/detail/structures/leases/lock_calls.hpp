@@ -4,7 +4,7 @@
 /// \file
 /// Sends the commands of a `lock_client` or a singleton.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/structures/leases/lease_handler.hpp>
 #include <understudy/structures/lease_request.hpp>
 #include <understudy/structures/locks.hpp>

@@ -8,7 +8,7 @@
 #include <understudy/coordination/singleton.hpp>
 #include <understudy/coordination/singleton_lease.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/mistakes.hpp>
 #include <understudy/detail/runtime/api/side_thread.hpp>
 #include <understudy/detail/structures/leases/lease_clock.hpp>

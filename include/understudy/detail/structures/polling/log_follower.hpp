@@ -14,7 +14,7 @@
 /// - A refusal is final only if a linearizable poll has got it, because the copy may lag.
 /// - A doubt exists only while no poll has succeeded since the start of its probe.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/structures/polling/call_driver.hpp>
 #include <understudy/detail/structures/polling/error_table.hpp>
 #include <understudy/machine.hpp>

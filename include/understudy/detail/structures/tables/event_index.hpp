@@ -10,7 +10,7 @@
 
 #include <understudy/core/cow_map.hpp>
 #include <understudy/core/cow_set.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/structures/tables/rising_numbers.hpp>
 #include <understudy/structures/topics/requests.hpp>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Merges the next events of a subscriber's topics, in the order of their numbers.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/structures/topics/event_tail.hpp>
 
 #include <algorithm>

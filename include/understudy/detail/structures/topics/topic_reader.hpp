@@ -14,7 +14,7 @@
 /// - A confirmed cursor never falls, and passes only the events that its subscriber has received.
 /// - A busy subscriber receives no batch, and holds no page.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/structures/polling/log_follower.hpp>
 #include <understudy/detail/structures/topics/batch_merger.hpp>

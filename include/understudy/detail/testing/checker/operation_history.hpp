@@ -13,7 +13,7 @@
 /// the end. It took effect at any time after its call, or never.
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <cstddef>
 #include <cstdint>

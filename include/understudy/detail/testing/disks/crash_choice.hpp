@@ -8,7 +8,7 @@
 /// and returns the surviving part of each. These parts take effect in order. An operation that
 /// depends on a lost operation has no effect, such as renaming a file whose creation was lost.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/testing/disks/disk_operation.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 

@@ -5,7 +5,7 @@
 /// Schedules failures of disk calls.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <array>
 #include <cstddef>

@@ -7,7 +7,7 @@
 /// The state is a value that operations change. So a test can simulate any power failure at any
 /// point of a recorded run, without running the program again.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/testing/disks/crash_choice.hpp>
 #include <understudy/detail/testing/disks/disk_image.hpp>
 #include <understudy/detail/testing/disks/disk_operation.hpp>

@@ -11,7 +11,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/testing/disks/crash_choice.hpp>
 #include <understudy/detail/testing/disks/disk_faults.hpp>
 #include <understudy/detail/testing/disks/disk_image.hpp>

@@ -10,8 +10,8 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/notices.hpp>
-#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/storage/memory_store.hpp>
 #include <understudy/storage/entry_record.hpp>
 

@@ -5,7 +5,7 @@
 /// Finds the fields that `serialize` leaves out, in all types of a state machine or a kind.
 
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/base/wire/describe.hpp>
 #include <understudy/detail/testing/releases/for_each_request.hpp>

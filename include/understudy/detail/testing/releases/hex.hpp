@@ -5,7 +5,7 @@
 /// Writes bytes as text such as `0x01ff`, and reads them back.
 
 #include <understudy/core/bytes.hpp>
-#include <understudy/detail/base/core/hex.hpp>
+#include <understudy/detail/base/core/text/hex.hpp>
 
 #include <optional>
 #include <string>

@@ -7,7 +7,7 @@
 /// Kinds count their own versions. So a key names that version, as in `kinds 2: state of cart`,
 /// and its line may be in any file. Samples and choices are equal in all versions.
 
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/description.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/named/mailboxes/kind_types.hpp>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <understudy/core/text_file.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/testing/scripts/script.hpp>
 #include <understudy/detail/testing/scripts/script_commands.hpp>
 #include <understudy/detail/testing/scripts/script_shows.hpp>

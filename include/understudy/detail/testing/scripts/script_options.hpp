@@ -6,7 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/nearest_name.hpp>
+#include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/testing/scripts/script.hpp>
 #include <understudy/detail/testing/scripts/script_words.hpp>
 #include <understudy/detail/testing/simulator/simulated_node.hpp>

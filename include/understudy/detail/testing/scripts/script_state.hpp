@@ -5,7 +5,7 @@
 /// Holds the cluster on which a script is played, and the names that the script defines.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/testing/scripts/script.hpp>
 #include <understudy/detail/testing/scripts/script_options.hpp>
 #include <understudy/detail/testing/simulator/membership_rules.hpp>

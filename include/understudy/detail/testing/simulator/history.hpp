@@ -10,7 +10,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/wire/codec.hpp>
 

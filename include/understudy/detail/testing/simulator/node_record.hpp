@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/testing/simulator/history.hpp>
 #include <understudy/detail/testing/simulator/log_mirror.hpp>
 #include <understudy/detail/testing/simulator/node_rules.hpp>

@@ -8,10 +8,10 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/engine/raft_core/progress.hpp>
 #include <understudy/options/core_options.hpp>
 

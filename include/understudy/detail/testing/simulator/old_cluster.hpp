@@ -5,7 +5,7 @@
 /// Writes the logs that a cluster of an earlier release has left, and checks how they are opened.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>

@@ -9,7 +9,7 @@
 /// debugging.
 
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <concepts>
 #include <cstdint>

@@ -5,9 +5,9 @@
 /// The cluster behind a `simulation`, for state machines of every type.
 
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/assert.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/testing/simulator/asking.hpp>
 #include <understudy/detail/testing/simulator/event_notes.hpp>
 #include <understudy/detail/testing/simulator/incarnation.hpp>

@@ -5,7 +5,6 @@
 /// Builds simulated nodes and clients from the same components that run in actors.
 
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/ensemble.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/cluster/storage/log_writer.hpp>
 #include <understudy/detail/cluster/storage/snapshot_writer.hpp>
@@ -15,6 +14,7 @@
 #include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/engine/request_forwarder/client.hpp>
 #include <understudy/detail/engine/request_forwarder/forwarder.hpp>
+#include <understudy/detail/runtime/parts/ensemble.hpp>
 #include <understudy/detail/runtime/parts/part_checks.hpp>
 #include <understudy/detail/runtime/parts/with_part.hpp>
 #include <understudy/detail/testing/simulator/added_parts.hpp>

@@ -8,7 +8,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/roster_change.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/testing/simulator/network.hpp>
 #include <understudy/testing/simulator/place_of.hpp>
 #include <understudy/testing/simulator/run_failed.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -8,8 +8,8 @@
 /// for bit. The components are the real ones. Only their environment is simulated.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/ensemble.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
+#include <understudy/detail/runtime/parts/ensemble.hpp>
 #include <understudy/detail/testing/simulator/capacity.hpp>
 #include <understudy/detail/testing/simulator/network.hpp>
 #include <understudy/detail/testing/simulator/pace.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// The caller that takes locks in a random run, reads the time and closes sessions.
 
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/detail/testing/sweeps/lock_counters.hpp>
 #include <understudy/detail/testing/sweeps/lock_machine.hpp>

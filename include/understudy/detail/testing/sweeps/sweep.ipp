@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/testing/sweeps/random_run.hpp>
 #include <understudy/detail/testing/sweeps/run_plan.hpp>
 #include <understudy/detail/testing/sweeps/run_summary.hpp>

@@ -6,7 +6,7 @@
 ///
 /// Defines `fsync` and `fdatasync` for the whole program, so only one source file may include this.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include <dirent.h>
 #include <fcntl.h>

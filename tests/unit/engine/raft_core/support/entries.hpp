@@ -5,7 +5,7 @@
 /// Shorthands for entries and configurations.
 
 #include <understudy/core/configuration.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/options/core_options.hpp>
 
 #include <cstdint>

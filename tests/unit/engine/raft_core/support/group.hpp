@@ -8,9 +8,9 @@
 /// stall disks, and controls the network with `part`, `hold`, `release` and `drop`.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/routing.hpp>
 #include <understudy/detail/cluster/storage/snapshot_writer.hpp>
 #include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <doctest/doctest.h>
 

@@ -8,10 +8,10 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/routing.hpp>
 #include <understudy/detail/cluster/storage/memory_store.hpp>
 #include <understudy/detail/cluster/storage/snapshot_writer.hpp>
 #include <understudy/detail/engine/raft_core/core.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include "unit/engine/raft_core/support/entries.hpp"
 #include "unit/engine/raft_core/support/walk_facts.hpp"

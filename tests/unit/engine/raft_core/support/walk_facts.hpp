@@ -5,7 +5,7 @@
 /// The facts and the coverage that a random walk of raft cores collects.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 
 #include <cstdint>
 #include <map>

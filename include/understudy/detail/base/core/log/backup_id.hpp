@@ -5,7 +5,7 @@
 /// Identifies the content of a backup.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 
 #include <string>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Passes entries to other components without copying them.
 
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 
 #include <cstddef>
 #include <initializer_list>

@@ -4,7 +4,7 @@
 /// \file
 /// The space that a node's disk has for its log.
 
-#include <understudy/detail/base/core/tools/enum_text.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

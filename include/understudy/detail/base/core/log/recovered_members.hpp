@@ -6,7 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 
 #include <algorithm>

@@ -6,9 +6,9 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 
 #include <cstdint>
 #include <memory>

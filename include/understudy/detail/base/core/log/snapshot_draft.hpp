@@ -5,7 +5,7 @@
 /// Builds a snapshot from an image that arrives piece by piece.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 
 #include <cstddef>
 #include <functional>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 
 #include <memory>
 #include <optional>

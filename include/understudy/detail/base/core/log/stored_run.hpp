@@ -3,7 +3,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 
 #include <cstdint>
 #include <functional>

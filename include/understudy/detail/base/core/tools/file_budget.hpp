@@ -7,7 +7,7 @@
 /// The kernel gives each new file the lowest free number. So the number of an accepted socket
 /// counts all other files, including those of the application and sockets that wait to be closed.
 
-#include <understudy/detail/base/core/descriptor.hpp>
+#include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 
 #include <fcntl.h>

@@ -9,7 +9,7 @@
 /// small functions for each alternative. Short lists use `std::variant`.
 
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 
 #include <algorithm>
 #include <array>

@@ -12,7 +12,7 @@
 /// An uneven disk makes rounds long by chance, and a smaller window would not shorten those. So the
 /// backlog grows with the spread of the rounds, and a cut that shortens nothing is undone.
 
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/core/tools/flow_factors.hpp>
 #include <understudy/detail/base/core/tools/round_spread.hpp>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Measures how fast a line advances, and how long its HTTP callers wait before they hang up.
 
-#include <understudy/detail/base/core/http_caller.hpp>
+#include <understudy/detail/base/core/calls/http_caller.hpp>
 #include <understudy/detail/base/core/tools/flow_factors.hpp>
 
 #include <algorithm>

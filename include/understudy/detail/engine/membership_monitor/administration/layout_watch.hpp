@@ -5,7 +5,7 @@
 /// Compares the types of this build with those that the cluster has recorded, and declares them.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/assert.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/layout_votes.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/orders.hpp>
 #include <understudy/detail/engine/membership_monitor/monitor_context.hpp>

@@ -9,7 +9,7 @@
 /// a voter. A probe needs neither the disk nor the state machine. So a member that was in contact
 /// at some moment is reported no sooner than an election timeout later, on which its host relies.
 
-#include <understudy/detail/base/core/member_silent.hpp>
+#include <understudy/detail/base/core/members/member_silent.hpp>
 #include <understudy/detail/cluster/roster/majority.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/end_watch.hpp>

@@ -14,8 +14,8 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
-#include <understudy/detail/base/core/member_place.hpp>
-#include <understudy/detail/base/core/starts.hpp>
+#include <understudy/detail/base/core/members/member_place.hpp>
+#include <understudy/detail/base/core/members/starts.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <algorithm>

@@ -9,7 +9,7 @@
 /// together never pass their seats to each other.
 
 #include <understudy/core/messages.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/cluster/roster/majority.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>

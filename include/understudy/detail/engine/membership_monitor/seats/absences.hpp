@@ -12,9 +12,9 @@
 /// Any listener that has caught up is better than a dead voter. A voter that may still run yields
 /// only to a faster listener, so that seats do not circle among slow nodes.
 
-#include <understudy/detail/base/core/sync_time.hpp>
 #include <understudy/detail/cluster/roster/majority.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
+#include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/engine/membership_monitor/leaving/remainder.hpp>
 #include <understudy/detail/engine/membership_monitor/leaving/shutdowns.hpp>
 #include <understudy/detail/engine/membership_monitor/monitor_context.hpp>

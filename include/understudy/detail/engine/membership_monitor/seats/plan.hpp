@@ -20,8 +20,8 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/node_state.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/spread.hpp>

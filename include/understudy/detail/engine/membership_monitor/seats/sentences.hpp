@@ -4,7 +4,7 @@
 /// \file
 /// Describes decisions about seats, as lines for the journal and as plain sentences for the page.
 
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
 #include <understudy/status/journal_line.hpp>
 

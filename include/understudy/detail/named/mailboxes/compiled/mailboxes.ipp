@@ -4,9 +4,9 @@
 /// \file
 /// Defines the commands, queries and deadlines of `mailboxes`.
 
-#include <understudy/detail/base/core/causes.hpp>
-#include <understudy/detail/base/core/passing_refusal.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/errors/passing_refusal.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/mailboxes/host_rules.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
 #include <understudy/detail/named/mailboxes/kind_census.hpp>

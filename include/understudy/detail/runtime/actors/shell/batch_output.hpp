@@ -5,7 +5,7 @@
 /// Collects the output of an actor's components until the batch ends.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -11,7 +11,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/member_name.hpp>
+#include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/cluster/replica/view_shelf.hpp>
 #include <understudy/detail/runtime/actors/shell/leave_hooks.hpp>
 #include <understudy/detail/runtime/actors/shell/node_context.hpp>

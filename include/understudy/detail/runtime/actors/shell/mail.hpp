@@ -4,9 +4,10 @@
 /// \file
 /// The messages by which components in different actors reach each other.
 ///
-/// `from_peer` and `from_sibling` each contain one typed message of a component. `core/routing.hpp`
-/// lists the receivers. CAF compares a message with each handler of an actor in turn, and compiles
-/// code for each type. So the actors have two handlers for all messages of their components.
+/// `from_peer` and `from_sibling` each contain one typed message of a component.
+/// `parts/routing.hpp` lists the receivers. CAF compares a message with each handler of an actor in
+/// turn, and compiles code for each type. So the actors have two handlers for all messages of their
+/// components.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>

@@ -8,7 +8,7 @@
 #include <understudy/api/network_opener.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/core/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/runtime/actors/shell/links.hpp>
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/caller_texts.hpp>
+#include <understudy/detail/base/core/errors/caller_texts.hpp>
 #include <understudy/detail/cluster/replica/view_shelf.hpp>
 #include <understudy/detail/runtime/actors/shell/call_intake.hpp>
 #include <understudy/detail/runtime/actors/shell/directory.hpp>

@@ -16,8 +16,7 @@
 /// then, and would lose its notices, such as a write to the disk. So until `begin_work` it drops
 /// letters, which may always be lost, and keeps notices for later.
 
-#include <understudy/detail/base/core/data_age.hpp>
-#include <understudy/detail/base/core/ensemble.hpp>
+#include <understudy/detail/base/core/calls/data_age.hpp>
 #include <understudy/detail/runtime/actors/shell/alarm_clock.hpp>
 #include <understudy/detail/runtime/actors/shell/batch_output.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
@@ -25,6 +24,7 @@
 #include <understudy/detail/runtime/actors/shell/node_context.hpp>
 #include <understudy/detail/runtime/actors/shell/post.hpp>
 #include <understudy/detail/runtime/actors/shell/shell_handle.hpp>
+#include <understudy/detail/runtime/parts/ensemble.hpp>
 #include <understudy/detail/runtime/status/report.hpp>
 
 #include <concepts>

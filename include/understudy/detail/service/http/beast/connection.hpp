@@ -7,7 +7,7 @@
 /// At most one read or one write is open at a time. So a caller that does not read its responses
 /// cannot make the server buffer more of them.
 
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/base/security/local_user.hpp>
 #include <understudy/detail/base/security/tls_context.hpp>
 #include <understudy/detail/service/http/beast/port_state.hpp>

@@ -8,8 +8,8 @@
 /// a request is invalid if two programs could disagree about its end (RFC 9112).
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/tools/cut_text.hpp>
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/http_limits.hpp>
 #include <understudy/detail/service/http/http_target.hpp>

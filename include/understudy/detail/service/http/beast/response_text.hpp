@@ -4,7 +4,7 @@
 /// \file
 /// Writes the head of a response, and the chunks of a stream.
 
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <boost/beast/http/status.hpp>

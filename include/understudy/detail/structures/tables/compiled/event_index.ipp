@@ -4,7 +4,7 @@
 /// \file
 /// Implements `event_index`.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/structures/tables/event_index.hpp>
 #include <understudy/structures/checks.hpp>
 

@@ -6,7 +6,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/subscription_actor.hpp>
 #include <understudy/detail/structures/topics/feed/topic_feed.hpp>
 

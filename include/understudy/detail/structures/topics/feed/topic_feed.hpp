@@ -4,7 +4,7 @@
 /// \file
 /// Connects one subscriber with the thread that reads topics for its node or client.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/member_route.hpp>
 #include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/detail/structures/topics/event_batch.hpp>

@@ -5,7 +5,7 @@
 /// Implements subscribers.hpp.
 
 #include <understudy/api/public_messages.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/structures/topics/feed/subscribers.hpp>
 #include <understudy/status/events.hpp>

@@ -4,7 +4,7 @@
 /// \file
 /// Runs the `topic_reader` of a node or client in a thread of its own, while it has subscribers.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/tools/shared_for.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>

@@ -51,7 +51,8 @@ namespace detail {
 inline constexpr std::uint32_t command_counts_since = 10;
 /// The first version in which a member opens its session even if `sessions_max` is reached.
 inline constexpr std::uint32_t member_sessions_since = 11;
-/// The first version that decides the versions of the structures: see core/structure_numbers.hpp.
+/// The first version that decides the versions of the structures: see
+/// versions/structure_numbers.hpp.
 inline constexpr std::uint32_t structures_follow_since = 12;
 /// The first version whose nodes can read `founding_report::bootstraps`.
 inline constexpr std::uint32_t bootstrap_reports_since = 12;

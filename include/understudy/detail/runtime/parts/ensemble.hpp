@@ -8,8 +8,8 @@
 /// notices between its components in the order they were sent, until none is left.
 
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/assert.hpp>
-#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <algorithm>
 #include <array>

@@ -5,10 +5,10 @@
 /// Removes the private parts of an error's text, for a caller who is not an operator.
 ///
 /// Private are the texts of exceptions, the names of other actors, and the reasons of operators.
-/// The sources cannot leave them out, because stored texts never change (core/causes.hpp).
+/// The sources cannot leave them out, because stored texts never change (errors/causes.hpp).
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 
 #include <algorithm>
 #include <string>

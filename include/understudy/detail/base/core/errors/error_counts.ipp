@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/base/core/error_counts.hpp>
+#include <understudy/detail/base/core/errors/error_counts.hpp>
 
 #include <algorithm>
 #include <cstdint>

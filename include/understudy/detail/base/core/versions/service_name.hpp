@@ -15,7 +15,7 @@
 /// The name of the type includes its namespaces. If either is renamed, the state machine has to
 /// declare the old name.
 
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstddef>
 #include <string>
@@ -60,5 +60,5 @@ template <class M> [[nodiscard]] std::string service_name_of() {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/detail/base/core/service_name.ipp>
+#include <understudy/detail/base/core/versions/service_name.ipp>
 #endif

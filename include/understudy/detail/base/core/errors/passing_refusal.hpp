@@ -12,7 +12,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/refusal.hpp>
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -84,7 +84,7 @@ struct expire_sessions {
 };
 
 /// Makes the portable session `successor` the session of a member that has restarted, and closes
-/// the member's previous session. Needs `resumed_sessions_since` (core/protocol_version.hpp).
+/// the member's previous session. Needs `resumed_sessions_since` (versions/protocol_version.hpp).
 ///
 /// Without a successor, it opens one as `open_session` does, but regardless of `sessions_max`. That
 /// needs `member_sessions_since`.
@@ -95,7 +95,7 @@ struct resume_session {
 };
 
 /// Restarts the idle time of a portable session, and may give it its own expiry. Needs
-/// `kept_sessions_since` (core/protocol_version.hpp).
+/// `kept_sessions_since` (versions/protocol_version.hpp).
 struct keep_session {
   static constexpr interval expiry_max = std::chrono::days{1};
 

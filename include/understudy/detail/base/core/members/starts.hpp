@@ -9,8 +9,8 @@
 /// from an old copy lacks a part of what the node has confirmed to other members.
 
 #include <understudy/core/ids.hpp>
-#include <understudy/detail/base/core/entry.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 
 #include <algorithm>

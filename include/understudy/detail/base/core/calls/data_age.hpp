@@ -7,7 +7,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/freshness.hpp>
+#include <understudy/detail/base/core/calls/freshness.hpp>
 
 #include <algorithm>
 #include <optional>

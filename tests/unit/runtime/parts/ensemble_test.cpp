@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/ensemble.hpp>
+#include <understudy/detail/runtime/parts/ensemble.hpp>
 
 #include <doctest/doctest.h>
 

@@ -9,10 +9,10 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/http_caller.hpp>
-#include <understudy/detail/base/core/recorded_layout.hpp>
-#include <understudy/detail/base/core/state_answerer.hpp>
-#include <understudy/detail/base/core/state_check.hpp>
+#include <understudy/detail/base/core/calls/http_caller.hpp>
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
+#include <understudy/detail/base/machine/state_answerer.hpp>
+#include <understudy/detail/base/machine/state_check.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -8,7 +8,7 @@
 /// change, and a released node keeps its texts.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/causes.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 
 #include <cstdint>
 #include <string>

@@ -5,7 +5,7 @@
 /// Determines the age of a node's data, for queries that the node serves locally.
 ///
 /// The raft core keeps a `freshness`, and publishes its time as `core_view::fresh_at`. The other
-/// components compute the age from that view: see core/data_age.hpp.
+/// components compute the age from that view: see calls/data_age.hpp.
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>

@@ -5,7 +5,7 @@
 /// Counts errors by their code.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <array>
 #include <atomic>
@@ -51,5 +51,5 @@ private:
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/detail/base/core/error_counts.ipp>
+#include <understudy/detail/base/core/errors/error_counts.ipp>
 #endif

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Gives the cause of a failure, of a stored reason or of a remark. Only core/public_text.hpp
+/// Gives the cause of a failure, of a stored reason or of a remark. Only errors/public_text.hpp
 /// reads their words too.
 ///
 /// Sessions, digests and the nodes of 0.10.0 carry only a text. So each cause that code acts on has

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/core/routing.hpp>
+#include <understudy/detail/runtime/parts/routing.hpp>
 
 #include <doctest/doctest.h>
 

@@ -7,8 +7,8 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/entry.hpp>
-#include <understudy/detail/base/core/seam.hpp>
+#include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -114,5 +114,5 @@ struct snapshot_chunk {
 } // namespace understudy
 
 #ifndef UNDERSTUDY_COMPILED
-#include <understudy/detail/base/core/snapshot.ipp>
+#include <understudy/detail/base/core/log/snapshot.ipp>
 #endif

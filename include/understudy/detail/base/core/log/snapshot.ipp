@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/snapshot.hpp>
+#include <understudy/detail/base/core/log/snapshot.hpp>
 
 #include <cstddef>
 #include <cstring>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/service_name.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 
 #include <cxxabi.h>
 

@@ -4,7 +4,7 @@
 /// \file
 /// Finds the valid name that a misspelt name probably stands for.
 
-#include <understudy/detail/base/core/tools/plain_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 
 #include <algorithm>
 #include <cstddef>
