@@ -216,7 +216,7 @@ template <class M> using commands_traits = list_traits<typename M::commands>;
 template <class M> using queries_traits = list_traits<typename queries_of<M>::type>;
 
 /// A tag takes one byte or two.
-inline constexpr std::size_t tags_max = wire::addressed_tag;
+inline constexpr std::size_t tags_max = wire::protocol_tag;
 
 /// A state machine declares that its copies are cheap with `M freeze() const`.
 template <class M>
@@ -355,7 +355,7 @@ template <class Result, class R, class Use>
                                             Use& use, std::uint32_t version = 1) {
   R asked{};
   std::uint32_t newest = 1;
-  auto read = wire::decode_in(parts.version, parts.body, what, asked, &newest);
+  auto read = wire::decode_in(parts.version, parts.body, what, asked, &newest, parts.protocol);
   if (version == any_fields && newest < parts.version)
     return unknown_fields(what, parts.version);
   if (!read)
@@ -419,6 +419,8 @@ template <class M>
   const auto parts = wire::split_request(encoded.view());
   if (!parts)
     return {}; // not a command
+  if (parts->protocol > protocol)
+    return {std::numeric_limits<std::uint32_t>::max(), parts->version};
   if constexpr (follows_protocol<M>)
     if (commands_traits<M>::is_added_until(parts->tag, version_by_protocol<M>(protocol)))
       return {.fields = parts->version};

@@ -8,7 +8,7 @@
 #include <string>
 
 #define UNDERSTUDY_VERSION_MAJOR 0
-#define UNDERSTUDY_VERSION_MINOR 11
+#define UNDERSTUDY_VERSION_MINOR 12
 #define UNDERSTUDY_VERSION_PATCH 0
 
 namespace understudy {

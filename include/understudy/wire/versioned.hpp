@@ -9,7 +9,8 @@
 ///
 /// A reader may drop fields of a reply, because clients can be older than the cluster. So a reply
 /// is layered: the fields of version 1 come first. If it has added fields, a map follows, from each
-/// version to the bytes of its fields.
+/// version to the bytes of its fields. The library's own fields have layers in that map too: see
+/// versions/protocol_fields.hpp.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
@@ -66,7 +67,7 @@ private:
 using value_copier
     = void (*)(std::span<const std::byte> data, std::uint32_t version, output_archive& to);
 
-/// Writes the map of the added fields of `value`, unless it has none.
+/// Writes the map of the added fields of `value`, unless it has none. `to` has its other fields.
 UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions);
 
 /// True once this process has skipped a layer.
@@ -105,10 +106,11 @@ template <codable... Ts>
 /// Reads what `encode_in` has written in `version`. Later fields keep their values. `newest`
 /// receives the version of the newest field that was read.
 template <codable T>
-[[nodiscard]] expected<void> decode_in(std::uint32_t version, std::span<const std::byte> data,
-                                       std::string_view what, T& value,
-                                       std::uint32_t* newest = nullptr) {
+[[nodiscard]] expected<void>
+decode_in(std::uint32_t version, std::span<const std::byte> data, std::string_view what, T& value,
+          std::uint32_t* newest = nullptr, std::uint32_t protocol = 0) {
   input_archive archive{data};
+  archive.select_protocol(protocol);
   archive.select({.used = version});
   auto done = read_all(archive, what, [&](input_archive& from) { from(value); });
   if (newest)
@@ -134,7 +136,7 @@ template <codable T>
   output_archive archive;
   archive.select({1, versions.known, versions.order});
   archive(value);
-  if (archive.skipped_fields() && versions.used > 1)
+  if ((archive.skipped_fields() && versions.used > 1) || archive.missed_protocol() > 0)
     detail::write_layers(archive, detail::value_writer{std::addressof(value)}, versions);
   return archive.take(pool);
 }

@@ -121,6 +121,9 @@ private:
 /// Maximum part of a long value that passes through the buffer of a sink or a source at once.
 inline constexpr std::size_t step_bytes = std::size_t{64} << 10;
 
+/// The layer of a protocol version has this number plus that version.
+inline constexpr std::uint32_t protocol_layers = std::uint32_t{1} << 31;
+
 /// Holds a separate archive for the added fields of each version.
 template <class Archive> class layers {
 public:
@@ -150,6 +153,26 @@ public:
     return later_ ? later_->archive_for(version) : nullptr;
   }
 
+  /// Keeps the fields of `added_in_protocol` up to `protocol` in this archive. Default: none.
+  /// Returns the previous choice.
+  std::uint32_t select_protocol(std::uint32_t protocol) {
+    return std::exchange(protocol_, protocol);
+  }
+
+  /// Returns the archive for the fields of `protocol`, or null to skip them. The layer of an
+  /// application's fields never leads to such fields, because its reader may skip that layer.
+  [[nodiscard]] Archive* archive_for_protocol(std::uint32_t protocol, bool are_set) {
+    if (protocol <= protocol_)
+      return static_cast<Archive*>(this);
+    if (are_set)
+      missed_protocol_ = std::max(missed_protocol_, protocol);
+    return later_ && versions_.used == 1 ? later_->archive_for(protocol_layers + protocol)
+                                         : nullptr;
+  }
+
+  /// Returns the newest protocol version of which this archive has skipped a value, or 0.
+  [[nodiscard]] std::uint32_t missed_protocol() const { return missed_protocol_; }
+
   [[nodiscard]] item_order order() const {
     return canonical_encoding::is_on() ? item_order::sorted : versions_.order;
   }
@@ -168,6 +191,8 @@ private:
   layers<Archive>* later_ = nullptr;
   bool skipped_ = false;
   std::uint32_t newest_ = 1;
+  std::uint32_t protocol_ = 0;
+  std::uint32_t missed_protocol_ = 0;
 };
 
 /// Tracks the nesting depth of an archive, and throws beyond a limit.

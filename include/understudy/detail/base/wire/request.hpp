@@ -7,9 +7,14 @@
 /// A request is written in the oldest version that holds all its values. From version 2 on, it
 /// begins with `versioned_tag` and the version. Releases without `added_in` take that tag for an
 /// unknown request, and refuse it.
+///
+/// A request of a structure that sets a field of versions/protocol_fields.hpp begins with
+/// `protocol_tag` and that protocol version, and continues as above. Earlier releases refuse it in
+/// the same way.
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstddef>
@@ -22,14 +27,17 @@ namespace understudy::wire {
 /// The largest tag of two bytes.
 inline constexpr std::size_t versioned_tag = (1 << 14) - 1;
 
-/// Begins a request for a member of a combined machine: see members.hpp. The tags of types are
-/// smaller.
+/// Begins a request for a member of a combined machine: see members.hpp.
 inline constexpr std::size_t addressed_tag = versioned_tag - 1;
+
+/// Begins a request with fields of a protocol version. The tags of types are smaller.
+inline constexpr std::size_t protocol_tag = addressed_tag - 1;
 
 struct request_parts {
   std::size_t tag = 0;
   std::span<const std::byte> body = {};
-  std::uint32_t version = 1; ///< of the newest fields in `body`
+  std::uint32_t version = 1;  ///< of the newest fields in `body`
+  std::uint32_t protocol = 0; ///< of the newest fields of the library in `body`
 };
 
 namespace detail {
@@ -45,18 +53,41 @@ namespace detail {
   return request_parts{(digit(0) & 0x7f) | digit(1) << 7, encoded.subspan(2)};
 }
 
-/// Splits the bytes after `versioned_tag`. This rare case would keep `split_request` from being
+/// Takes the number and the tag after `mark`, if `parts` has that tag. Returns false if they are
+/// malformed.
+[[nodiscard]] inline bool take_mark(request_parts& parts, std::size_t mark, std::uint32_t& number) {
+  if (parts.tag != mark)
+    return true;
+  if (parts.body.size() < sizeof number)
+    return false;
+  input_archive{parts.body}(number);
+  const auto inner = split_tag(parts.body.subspan(sizeof number));
+  if (!inner || number < 2)
+    return false;
+  parts.tag = inner->tag;
+  parts.body = inner->body;
+  return true;
+}
+
+/// Splits the bytes after the first tag. This rare case would keep `split_request` from being
 /// inlined.
-[[nodiscard, gnu::cold]] inline std::optional<request_parts>
-split_version(std::span<const std::byte> rest) {
-  std::uint32_t version = 0;
-  if (rest.size() < sizeof version)
-    return std::nullopt;
-  input_archive{rest}(version);
-  const auto inner = split_tag(rest.subspan(sizeof version));
-  if (!inner || version < 2)
-    return std::nullopt;
-  return request_parts{inner->tag, inner->body, version};
+[[nodiscard, gnu::cold]] inline std::optional<request_parts> split_marks(request_parts parts) {
+  const bool is_good = take_mark(parts, protocol_tag, parts.protocol)
+                       && take_mark(parts, versioned_tag, parts.version);
+  return is_good ? std::optional{parts} : std::nullopt;
+}
+
+/// Writes all parts of a request but its body.
+inline void write_head(output_archive& to, const request_parts& parts) {
+  if (parts.protocol > 0) {
+    to.write_size(protocol_tag);
+    to(parts.protocol);
+  }
+  if (parts.version > 1) {
+    to.write_size(versioned_tag);
+    to(parts.version);
+  }
+  to.write_size(parts.tag);
 }
 
 } // namespace detail
@@ -69,27 +100,28 @@ template <codable R>
   archive.select({1, known, order});
   archive(cereal::make_size_tag(tag), what);
   const std::uint32_t version = archive.skipped_fields() ? oldest_version_for(what) : 1;
-  if (version == 1)
+  const auto protocol = detail::is_application_type<R>() ? 0 : archive.missed_protocol();
+  if (version == 1 && protocol == 0)
     return archive.take(pool);
-  return encode_in({version, known, order}, cereal::make_size_tag(versioned_tag), version,
-                   cereal::make_size_tag(tag), what);
+  output_archive marked;
+  marked.select({version, known, order});
+  marked.select_protocol(protocol);
+  detail::write_head(marked, {.tag = tag, .version = version, .protocol = protocol});
+  marked(what);
+  return marked.take();
 }
 
-/// Returns the parts of an encoded request, or none if its tag or its version is malformed.
+/// Returns the parts of an encoded request, or none if its tag or a version is malformed.
 [[nodiscard]] inline std::optional<request_parts>
 split_request(std::span<const std::byte> encoded) {
   const auto outer = detail::split_tag(encoded);
-  if (!outer || outer->tag != versioned_tag)
-    return outer;
-  return detail::split_version(outer->body);
+  return !outer || outer->tag < protocol_tag ? outer : detail::split_marks(*outer);
 }
 
 /// Reverses `split_request`.
 [[nodiscard]] inline bytes join_request(const request_parts& parts) {
   output_archive archive;
-  if (parts.version > 1)
-    archive(cereal::make_size_tag(versioned_tag), parts.version);
-  archive.write_size(parts.tag);
+  detail::write_head(archive, parts);
   archive.write(parts.body.data(), parts.body.size());
   return archive.take();
 }

@@ -21,15 +21,26 @@ namespace understudy::wire::detail {
 /// The bytes of added fields, by version.
 using layer_map = std::map<std::uint32_t, bytes>;
 
+/// Lets `layer` hold the fields of `version`, and pass later fields on to `all`.
+template <class Archive>
+void select_layer(Archive& layer, std::uint32_t version, field_versions of, layers<Archive>* all) {
+  const bool is_of_protocol = version > protocol_layers;
+  of.used = is_of_protocol ? 1 : version;
+  layer.select(of, all);
+  layer.select_protocol(is_of_protocol ? version - protocol_layers : 0);
+}
+
 class layer_writer final : public layers<output_archive> {
 public:
-  explicit layer_writer(field_versions versions) : versions_{versions} {}
+  layer_writer(field_versions versions, std::uint32_t protocol)
+      : versions_{versions}, protocol_{protocol} {}
 
   output_archive* archive_for(std::uint32_t version) override {
-    if (version > versions_.used)
+    if (version > protocol_layers ? version - protocol_layers > protocol_
+                                  : version > versions_.used)
       return nullptr;
     auto& layer = archives_[version];
-    layer.select({version, versions_.known, versions_.order}, this);
+    select_layer(layer, version, versions_, this);
     return &layer;
   }
 
@@ -42,6 +53,7 @@ public:
 
 private:
   field_versions versions_;
+  std::uint32_t protocol_;
   std::map<std::uint32_t, output_archive> archives_;
 };
 
@@ -54,14 +66,14 @@ public:
     if (found == all_.end())
       return nullptr;
     auto& layer = archives_.try_emplace(version, found->second.view()).first->second;
-    layer.select({.used = version}, this);
+    select_layer(layer, version, {}, this);
     return &layer;
   }
 
-  /// Returns the version of a layer that was not read, or 0.
+  /// Returns the version of a layer of the application that was not read, or 0.
   [[nodiscard]] std::uint32_t first_skipped() const {
     for (const auto& one : all_)
-      if (!archives_.contains(one.first))
+      if (one.first < protocol_layers && !archives_.contains(one.first))
         return one.first;
     return 0;
   }
@@ -79,8 +91,10 @@ private:
 };
 
 /// Returns the added fields of the value that `write(output_archive&)` writes.
-template <class Write> [[nodiscard]] layer_map layers_of(field_versions versions, Write write) {
-  layer_writer added{versions};
+template <class Write>
+[[nodiscard]] layer_map layers_of(field_versions versions, Write write,
+                                  std::uint32_t protocol = 0) {
+  layer_writer added{versions, protocol};
   output_archive first;
   first.select({1, versions.known, versions.order}, &added);
   write(first);
@@ -88,7 +102,7 @@ template <class Write> [[nodiscard]] layer_map layers_of(field_versions versions
 }
 
 UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions) {
-  if (const auto added = layers_of(versions, value); !added.empty())
+  if (const auto added = layers_of(versions, value, to.missed_protocol()); !added.empty())
     to(added);
 }
 

@@ -20,7 +20,7 @@
 namespace understudy {
 
 /// The newest protocol version that this release knows.
-inline constexpr std::uint32_t protocol_newest = 12;
+inline constexpr std::uint32_t protocol_newest = 13;
 /// The oldest version that peers may use, and in which a cluster serves.
 inline constexpr std::uint32_t protocol_oldest = 11;
 /// The release that can update a cluster from any earlier version to `protocol_oldest`.
@@ -66,6 +66,9 @@ inline constexpr std::uint32_t purges_since = 12;
 inline constexpr std::uint32_t proofs_since = 12;
 /// The first version in which the introduction of a node has its kinds of named actors.
 inline constexpr std::uint32_t introduced_kinds_since = 12;
+
+/// The first version in which a failure has its cause and its texts in fields.
+inline constexpr std::uint32_t reasons_since = 13;
 } // namespace detail
 
 /// Returns the version that a cluster uses if its members know `known`. Versions 2 to 5 have the
