@@ -58,7 +58,6 @@
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/errors/passing_refusal.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/wire/added_in.hpp>
@@ -345,8 +344,17 @@ template <asked_and_answered R>
 namespace detail {
 
 [[nodiscard, gnu::cold]] inline auto unknown_fields(std::string_view what, std::uint32_t version) {
-  return fail(errc::version_not_in_use, "the " + std::string{what} + " sets fields of version "
-                                            + std::to_string(version) + ", which this build lacks");
+  return fail_publicly(errc::version_not_in_use,
+                       "the " + std::string{what} + " sets fields of version "
+                           + std::to_string(version) + ", which this build lacks");
+}
+
+[[nodiscard, gnu::cold]] inline auto unknown_tag(std::string_view what, std::size_t tag,
+                                                 std::size_t known) {
+  return tl::unexpected{caused_by(what == "query" ? cause::unknown_query : cause::none,
+                                  errc::undecodable,
+                                  std::string{what} + ": tag " + std::to_string(tag)
+                                      + ", and this version knows " + std::to_string(known))};
 }
 
 /// With `any_fields`, only `R` can show whether this build knows the version of the request.
@@ -372,7 +380,7 @@ template <class Result, template <class...> class List, class... Rs, class Use>
   if (!parts)
     return fail(errc::undecodable, std::string{what} + ": has no tag");
   if (parts->version > version)
-    return fail(
+    return fail_publicly(
         errc::version_not_in_use,
         "the " + std::string{what} + " sets fields of version " + std::to_string(parts->version)
             + " of the state machine, but its receiver uses version " + std::to_string(version));
@@ -382,8 +390,7 @@ template <class Result, template <class...> class List, class... Rs, class Use>
       readers{read_and_use<Result, Rs, Use>...};
   if (std::cmp_less(parts->tag, readers.size()))
     return readers[parts->tag](*parts, what, use, version);
-  return fail(errc::undecodable, std::string{what} + ": tag " + std::to_string(parts->tag)
-                                     + ", and this version knows " + std::to_string(sizeof...(Rs)));
+  return unknown_tag(what, parts->tag, sizeof...(Rs));
 }
 
 template <class M, class C>
@@ -440,9 +447,10 @@ template <class M> struct command_checker {
     if constexpr (requires { M::check(what); }) {
       try {
         if (std::optional<std::string> why = M::check(what))
-          return fail(errc::rejected, std::move(*why));
+          return fail_publicly(errc::rejected, std::move(*why));
       } catch (const std::exception& e) {
-        return fail(errc::rejected, std::string{"check threw: "} + e.what());
+        return tl::unexpected{
+            partly_public(errc::rejected, "check threw", std::string{": "} + e.what())};
       } catch (...) {
         return fail(errc::rejected, "check threw");
       }
@@ -490,7 +498,7 @@ template <class M>
           return fail(errc::busy);
       return wire::encode_layered(found, {version, any_fields, order});
     } catch (const refusal& refused) {
-      return fail(errc::rejected, refused.what());
+      return tl::unexpected{refused.why()};
     }
   };
   const typename queries_of<M>::type list{};
@@ -561,7 +569,7 @@ template <single_machine M>
     try {
       return wire::detail::encode_result(detail::apply_to(machine, what, at), {version}, pool);
     } catch (const refusal& refused) {
-      return detail::error_of(refused);
+      return tl::unexpected{refused.why()};
     }
   };
   const typename M::commands list{};

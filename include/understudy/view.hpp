@@ -15,7 +15,6 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/cluster/replica/view_shelf.hpp>
@@ -80,9 +79,7 @@ public:
     try {
       return detail::ask_of(*machine_, what, copy_->date->at);
     } catch (const refusal& refused) {
-      failure why{errc::rejected, refused.what()};
-      detail::take_code(why);
-      return tl::unexpected{std::move(why)};
+      return tl::unexpected{refused.why()};
     } catch (...) {
       return fail(errc::machine_stopped, "the query threw: " + *thrown_by([] { throw; }));
     }

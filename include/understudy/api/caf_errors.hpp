@@ -35,7 +35,7 @@ inline caf::error make_error(errc code) {
 }
 #endif
 
-/// Returns the failure as a `caf::error`, with its text and the leader's id.
+/// Returns the failure as a `caf::error`, from which `as_failure` restores all fields.
 [[nodiscard]] UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why);
 
 /// Returns the error as a `failure`. CAF's own errors become `outcome_unknown`, because no reply

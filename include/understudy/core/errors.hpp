@@ -8,10 +8,12 @@
 /// returns errors in an `expected<T>` and never throws them.
 
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/errors/causes.hpp>
 
 #include <tl/expected.hpp>
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <exception>
 #include <ostream>
@@ -156,11 +158,18 @@ inline std::ostream& operator<<(std::ostream& out, errc code) {
 /// An error code with the details that a caller needs to act on it.
 struct failure {
   errc code = errc::none;
-  std::string detail = {};           ///< human-readable cause; programs must not parse it
+  std::string detail = {};           ///< the whole text, for operators; programs must not parse it
   member_id leader = {};             ///< the presumed leader; none if no leader is known
   std::string application_code = {}; ///< the code that the application has passed to `refuse`
+  std::string public_text = {};      ///< the text that any caller may read. Empty: all is private
+  understudy::detail::cause cause = {}; ///< internal
+  std::uint32_t version = 0;            ///< internal: belongs to some causes
 
-  friend bool operator==(const failure&, const failure&) = default;
+  /// Compares the fields that a program reads, so a test can write its expected error briefly.
+  friend bool operator==(const failure& a, const failure& b) {
+    return a.code == b.code && a.detail == b.detail && a.leader == b.leader
+           && a.application_code == b.application_code;
+  }
   friend std::ostream& operator<<(std::ostream& out, const failure& f) {
     out << f.code;
     if (!f.application_code.empty())
@@ -168,20 +177,76 @@ struct failure {
     return f.detail.empty() ? out : out << ": " << f.detail;
   }
 
-  /// Leaves out `application_code`, which travels in the text: see errors/coded_reason.hpp.
+  /// The states of applications contain these bytes, so they never gain a field.
   template <class Archive> void serialize(Archive& archive) { archive(code, detail, leader); }
 };
 
 /// A value or a `failure`. It is no std::expected, because applications call its `map`.
 template <class T> using expected = tl::expected<T, failure>;
 
-/// Returns an error that converts to any `expected`.
+/// Returns an error that converts to any `expected`. Its text is private, so the HTTP port logs it,
+/// and does not send it.
 [[nodiscard]] inline tl::unexpected<failure> fail(errc code, std::string detail = {},
                                                   member_id leader = {}) {
   return tl::unexpected<failure>{failure{code, std::move(detail), leader}};
 }
 
+/// Returns a failure whose text any caller may read.
+[[nodiscard]] inline failure public_failure(errc code, std::string text, member_id leader = {}) {
+  return {code, text, leader, {}, std::move(text)};
+}
+
+/// Acts as `fail`, but any caller may read the text.
+[[nodiscard]] inline tl::unexpected<failure> fail_publicly(errc code, std::string text,
+                                                           member_id leader = {}) {
+  return tl::unexpected<failure>{public_failure(code, std::move(text), leader)};
+}
+
 namespace detail {
+
+inline constexpr std::size_t code_bytes_max = 64;
+
+/// Returns an application's code in the form that its caller receives.
+[[nodiscard]] inline std::string plain_code(std::string_view code) {
+  std::string plain{code.substr(0, code_bytes_max)};
+  for (auto& c : plain)
+    c = c <= ' ' || c > '~' || c == ']' ? '_' : c;
+  return plain;
+}
+
+/// Returns a public failure with a cause.
+[[nodiscard]] inline failure caused_by(cause is, errc code, std::string text,
+                                       std::uint32_t version = 0) {
+  return {code, text, {}, {}, std::move(text), is, version};
+}
+
+/// Returns a failure whose text continues privately after `shown`, as with that of an exception.
+[[nodiscard]] inline failure partly_public(errc code, std::string shown, const std::string& rest) {
+  return {code, shown + rest, {}, {}, std::move(shown)};
+}
+
+/// Makes the text public, unless its author has chosen a public text.
+[[nodiscard]] inline failure published(failure why) {
+  if (why.public_text.empty())
+    why.public_text = why.detail;
+  return why;
+}
+
+/// Returns a failure with the texts of `inner` after the public words `before`, and no cause.
+[[nodiscard]] inline failure wrapped(errc code, const std::string& before, const failure& inner) {
+  return {code,
+          before + inner.detail,
+          {},
+          {},
+          inner.public_text.empty() ? std::string{} : before + inner.public_text};
+}
+
+/// Appends public words to both texts.
+inline void append_public(failure& why, const std::string& more) {
+  why.detail += more;
+  if (!why.public_text.empty())
+    why.public_text += more;
+}
 
 [[nodiscard]] inline expected<void> one_failure(const std::vector<std::string>& complaints) {
   std::string all;

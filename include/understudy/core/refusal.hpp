@@ -21,26 +21,47 @@
 /// Refusing a command that an earlier build applies requires a new state machine version
 /// (core/machine_version.hpp). Earlier releases of this library store a refused number as used up.
 
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/errors/old_texts.hpp>
 
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace understudy {
 
 /// The exception that `refuse` throws.
 class refusal : public std::runtime_error {
 public:
-  using std::runtime_error::runtime_error;
+  explicit refusal(const std::string& reason) : refusal{public_failure(errc::rejected, reason)} {}
+
+  /// Refuses with the fields of `why`, and the code `rejected`.
+  explicit refusal(failure why) : refusal{shared(std::move(why))} {}
+
+  /// Returns the error that the caller receives.
+  [[nodiscard]] const failure& why() const { return *why_; }
+
+private:
+  [[nodiscard]] static std::shared_ptr<const failure> shared(failure why) {
+    why.code = errc::rejected;
+    return std::make_shared<const failure>(std::move(why));
+  }
+
+  // A transaction may store `what()`, so that text never changes.
+  explicit refusal(std::shared_ptr<const failure> why)
+      : runtime_error{detail::old_texts::write(*why)}, why_{std::move(why)} {}
+
+  std::shared_ptr<const failure> why_;
 };
 
-/// Ends `apply` without a reply. The reason must be the same on every node.
+/// Ends `apply` without a reply. The reason must be the same on every node, and is public.
 ///
 /// The caller receives `code` as `failure::application_code`. It has up to 64 printable ASCII
 /// characters, and `_` replaces any other character, a space or a `]`.
 [[noreturn]] inline void refuse(const std::string& reason, std::string_view code = {}) {
-  throw refusal{detail::with_code(reason, code)};
+  throw refusal{failure{errc::rejected, reason, {}, detail::plain_code(code), reason}};
 }
 
 } // namespace understudy

@@ -104,7 +104,8 @@ template <class K, class M>
     wire::detail::check_whole(what);
     return encode_letter<K>(name, what, valid_delay(delay), wire::item_order::sorted);
   } catch (const std::exception& e) {
-    return fail(errc::rejected, std::string{"the message cannot be encoded: "} + e.what());
+    return tl::unexpected{understudy::detail::partly_public(
+        errc::rejected, "the message cannot be encoded", std::string{": "} + e.what())};
   }
 }
 
@@ -124,7 +125,8 @@ try_query(std::string_view name, const Q& what, const read_options& how = {},
           = {digest_of(wire::encode_layered(*known, {.order = wire::item_order::sorted}).view())};
     return made;
   } catch (const std::exception& e) {
-    return fail(errc::rejected, std::string{"the query cannot be encoded: "} + e.what());
+    return tl::unexpected{understudy::detail::partly_public(
+        errc::rejected, "the query cannot be encoded", std::string{": "} + e.what())};
   }
 }
 

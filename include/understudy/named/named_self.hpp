@@ -58,8 +58,7 @@ concept may_narrow = std::is_arithmetic_v<Value> && std::is_arithmetic_v<mail::r
 template <class M, class Value>
 [[nodiscard]] mail::reply_of<M> narrow_reply(Value value, serving_state& own) {
   const auto narrowed = static_cast<mail::reply_of<M>>(value);
-  if (own.current.has_journal
-      && std::islessgreater(static_cast<long double>(value), static_cast<long double>(narrowed)))
+  if (std::islessgreater(static_cast<long double>(value), static_cast<long double>(narrowed)))
     own.current.mistake = "the reply to " + understudy::detail::readable_name(typeid(M))
                           + " was narrowed from " + std::to_string(value) + " to "
                           + std::to_string(narrowed) + ": give `reply` the handler's type";
@@ -85,7 +84,7 @@ template <class Handler> inline constexpr bool is_blocking<blocking_handler<Hand
 class key_demand {
 public:
   key_demand(serving_state& own, bool may_stay_open) : link_{*own.link}, stays_{may_stay_open} {
-    link_.needs_keys.store(own.current.has_journal, std::memory_order_relaxed);
+    link_.needs_keys.store(true, std::memory_order_relaxed);
   }
   key_demand(const key_demand&) = delete;
   key_demand& operator=(const key_demand&) = delete;
@@ -116,9 +115,7 @@ template <class M, class Handler>
       return handler(what);
     }
   } catch (const refusal& refused) {
-    failure why{errc::rejected, refused.what()};
-    understudy::detail::take_code(why);
-    return as_caf_error(why);
+    return as_caf_error(refused.why());
   }
 }
 

@@ -52,7 +52,7 @@ public:
       if (auto good = judge(one.body, now))
         what.batch.push_back(std::move(one));
       else
-        refused.batch.push_back({one.id, tl::unexpected{std::move(good.error())}});
+        refused.batch.push_back({one.id, tl::unexpected{detail::published(good.error())}});
     }
     if (!refused.batch.empty())
       out.send(from, std::move(refused));
@@ -69,8 +69,7 @@ private:
   /// Requests about sessions always pass.
   [[nodiscard]] expected<void> judge(const request_body& body, instant now) {
     if (const auto* written = std::get_if<command>(&body))
-      return judge_one_of(typename M::commands{}, written->body, "command", now)
-          .map_error(detail::as_lasting);
+      return judge_one_of(typename M::commands{}, written->body, "command", now);
     const auto* asked = std::get_if<query>(&body);
     if (!asked)
       return {};

@@ -12,7 +12,6 @@
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/core/zone_survival.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/security/certificate_dates.hpp>
 #include <understudy/detail/cluster/protocol/connection_counters.hpp>
@@ -184,6 +183,8 @@ struct node_status {
   std::size_t named_slots = 0; ///< the share of this node's hosts in the 256 slots of named actors
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
+  std::string public_application_problem = {}; ///< internal: leaves out the text of an exception
+
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }
 
   /// Returns true if files of the running node were removed. `obstacle` names one of them.
@@ -227,13 +228,21 @@ struct cluster_survey {
 
 namespace detail {
 
+/// Returns a status in which each reason has only its public text.
+[[nodiscard]] inline node_status public_view(node_status s) {
+  for (auto* why : {&s.trouble, &s.obstacle})
+    why->detail = why->public_text;
+  s.application_problem = s.public_application_problem;
+  return s;
+}
+
 /// Returns a remark on the disk of a node, or an empty text if it is healthy.
 [[nodiscard]] inline std::string disk_remark(const node_status& s) {
   if (s.disk_full)
     return "its disk is full";
   if (s.slow_sync_time.count() == 0)
     return {};
-  return (s.slow_sync_time < hanging_sync ? cause_text::slow_disk : cause_text::hanging_disk)
+  return (s.slow_sync_time < hanging_sync ? "its disk is slow" : "its disk hangs")
          + (": a sync has taken " + std::to_string(s.slow_sync_time.count()) + " ms");
 }
 

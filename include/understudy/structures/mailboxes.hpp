@@ -13,6 +13,8 @@
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
+#include <understudy/detail/named/mailboxes/old/commands.hpp>
+#include <understudy/detail/named/mailboxes/old/queries.hpp>
 #include <understudy/detail/structures/combined/carrier.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
@@ -79,7 +81,9 @@ public:
   using structure_for_strings = mailboxes; ///< every service describes that type
 
   /// Returns the version in a cluster that uses protocol 12 or a later one.
-  [[nodiscard]] static constexpr std::uint32_t version_in(std::uint32_t /*protocol*/) { return 6; }
+  [[nodiscard]] static constexpr std::uint32_t version_in(std::uint32_t protocol) {
+    return protocol >= 13 ? 7 : 6;
+  }
 
   void use_version(std::uint32_t version);
 
@@ -106,14 +110,11 @@ public:
   bool apply(const mail::introduce& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end_timed& c, const applied_at& at);
-  bool apply(const mail::enlist& c, const applied_at&);
   std::uint64_t apply(const mail::report_silence& c, const applied_at& at);
   mail::claim::reply apply(const mail::claim& c, const applied_at&);
   bool apply(const mail::declare_layouts& c, const applied_at&);
   [[nodiscard]] mail::read_layouts::reply query(const mail::read_layouts&) const;
   bool apply(const mail::begin& c, const applied_at& at);
-  mail::finish::reply apply(const mail::finish& c, const applied_at& at);
-  mail::finish::reply apply(const mail::finish_timed& c, const applied_at& at);
   /// Refuses the commands of the results, because only a combined machine can apply them.
   carrier::reply apply(const carrier& c, const applied_at& at);
   carrier::reply apply_carrier(const carrier& c, const applied_at& at,
@@ -123,11 +124,17 @@ public:
   /// Internal: outdates all that the cluster may have done after its backup. The indexes show a
   /// restore only if they skip `restore_gap`, which they do not soon after another restore.
   void forget_lost_history(const applied_at& at);
-  [[nodiscard]] mail::take::reply query(const mail::take& q) const;
-  [[nodiscard]] mail::take_timed::reply query(const mail::take_timed& q, const read_at& at) const;
-  [[nodiscard]] mail::take_full::reply query(const mail::take_full& q, const read_at& at) const;
   [[nodiscard]] mail::take_guarded::reply query(const mail::take_guarded& q,
                                                 const read_at& at) const;
+
+  // -- old logs -----------------------------------------------------------------------------------
+
+  mail::finish::reply apply(const mail::finish& c, const applied_at& at);
+  mail::finish::reply apply(const mail::finish_timed& c, const applied_at& at);
+  bool apply(const mail::enlist& c, const applied_at&);
+  template <mail::retired_query Q> [[nodiscard]] typename Q::reply query(const Q&) const {
+    refuse("only the hosts of releases before 0.11.0 send this query: update that host");
+  }
 
   // -- operators ----------------------------------------------------------------------------------
 

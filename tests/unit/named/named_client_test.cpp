@@ -241,8 +241,6 @@ TEST_CASE_FIXTURE(updating,
   const named_client updated{system, old[1].member<logbooks>()};
   const auto raise = [&] { REQUIRE(got(old[0].use_protocol_version(protocol_newest))); };
   CHECK(got(updated.query<logbook>("log", logbook::read{})) == "state");
-  CHECK(error_of(got(updated.send<logbook>("log", append{}, {}, "key")))
-            .ends_with("run nodectl finish-update"));
   const auto part = host(old[2]);
   raise();
   for (const auto* name : {"snapshot", "log"})

@@ -353,6 +353,7 @@ TEST_CASE_FIXTURE(updating,
 TEST_CASE_FIXTURE(updating,
                   "a cluster of the fourth release keeps its states and messages in an update") {
   const auto old = start_old_cluster<mailboxes>();
+  CHECK(old.status().protocol_version == protocol_oldest);
   boxes = old;
   names = named_client{system, old};
   const auto remind = diaries([](self_ptr, const named<diary>& me) -> answer {
@@ -360,19 +361,6 @@ TEST_CASE_FIXTURE(updating,
     return std::string{};
   });
   const auto part = spawn_host(system, old, {remind}, {.lease = 10min, .log = {}}).value();
-  const auto waits = [](const node_status& is) {
-    return std::ranges::any_of(is.remarks, [](const std::string& one) {
-      return understudy::detail::cause_of(one) == understudy::detail::cause::host_waits;
-    });
-  };
-  REQUIRE(old.wait_until(waits, patience));
-  CHECK(old.body().guests->obstacle().empty());
-  CHECK(usage().waiting >= 4);
-  const std::vector<std::string> step{"use-protocol 12"};
-  REQUIRE(old.wait_until([&](const node_status& is) { return is.update_steps == step; }, patience));
-  REQUIRE(got(old.use_protocol_version(protocol_newest)));
-  REQUIRE(old.wait_until([&](const node_status& is) { return !waits(is); }, patience));
-  CHECK(old.status().update_steps.empty());
   REQUIRE(eventually([&] { return usage().delayed == 2; }));
   const auto aside = got(old.query(mailboxes::list_aside{})).value();
   for (const auto& one : aside.items)

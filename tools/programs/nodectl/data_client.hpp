@@ -4,7 +4,6 @@
 /// \file
 /// Sends the described requests of a service to its admin ports.
 
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/service/json/json_tree.hpp>
 
@@ -23,9 +22,6 @@
 #include <vector>
 
 namespace nodectl {
-
-using understudy::detail::cause;
-using understudy::detail::cause_of;
 
 using understudy::web::bytes_field;
 using understudy::web::detail::json_tree;

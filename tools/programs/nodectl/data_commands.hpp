@@ -302,10 +302,10 @@ private:
     if (page["has_more"].text == "true")
       err_ << "nodectl: only the oldest " << page["items"].items.size()
            << " mailboxes of all kinds were searched\n";
-    for (const auto status = service_.fetch(plain_request("status"));
-         const auto& remark : status["remarks"].items)
-      if (cause_of(remark.text) == cause::trials_wait)
-        err_ << "nodectl: " << printable(remark.text) << '\n';
+    if (const auto count = service_.fetch(plain_request("status"))["deferred_trials"].text;
+        !count.empty() && count != "0")
+      err_ << "nodectl: messages that may have crashed a node wait, because one more death would "
+              "lose the data: start another node\n";
   }
 
   void show_actor() {

@@ -97,9 +97,7 @@ private:
 /// leader, and a failure only prints a line.
 [[nodiscard]] inline std::vector<json_tree> pauses_in(const nlohmann::json& status, options told,
                                                       admin_client& nodes, std::ostream& err) {
-  if (std::ranges::none_of(items_in(status, "remarks"), [](const nlohmann::json& one) {
-        return one.is_string() && cause_of(one.get<std::string>()) == cause::actors_paused;
-      }))
+  if (const auto count = part_in(status, "pauses"); !count.is_number() || count == 0)
     return {};
   told.keys.is_local = true;
   told.timeout = std::min(told.timeout, 2.0);

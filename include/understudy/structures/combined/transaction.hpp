@@ -118,7 +118,7 @@ private:
   template <class Tag> void require(detail::needed_versions needs) const {
     using versions = detail::member_versions<M, Tag>;
     if (versions::first_for(needs) > version_)
-      refuse(versions::lack_of(needs, version_));
+      throw refusal{versions::lack_of(needs, version_)};
   }
 
   /// In a service with one version, a member gets the same command from old and new builds.
@@ -148,7 +148,7 @@ private:
     auto body = encode_or_refuse<machine>(what);
     require<Tag>(detail::needs_in_list<machine>(body, protocol_));
     if (const auto good = detail::check_as<machine, C>(body); !good)
-      refuse(good.error().detail);
+      throw refusal{good.error()};
     auto reply = detail::apply_decoded(machine_.template member<Tag>(), what, at_);
     const auto fields = detail::member_versions<M, Tag>::fields_in(version_);
     steps_.push_back({Tag::number, std::move(body), wire::detail::encode_result(reply, fields)});

@@ -19,7 +19,6 @@
 /// From protocol 12 on, a ready-made structure runs in the version of the protocol. Its numbers
 /// here then select only its added fields.
 
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/base/core/versions/structure_numbers.hpp>
 #include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
@@ -247,21 +246,29 @@ template <class M, class Tag> struct member_versions {
   }
 
   /// Returns the reason why a request cannot run in `cluster`.
-  [[nodiscard]] static std::string lack_of(needed_versions needs, std::uint32_t cluster) {
+  [[nodiscard]] static failure lack_of(needed_versions needs, std::uint32_t cluster) {
+    const auto lack = [](cause is, std::string text) {
+      return caused_by(is, errc::version_not_in_use, std::move(text));
+    };
     const auto needed = first_for(needs);
     const bool is_apart = counts_fields || has_service_version<M>
                           || (holds_foreign_fields<machine> && needs.fields > version_of<machine>);
     if (is_apart && first_for({.fields = needs.fields}) == no_version)
-      return "the request sets fields of version " + std::to_string(needs.fields) + " in "
-             + member_text<Tag>() + ": " + step_to_add_fields(needs.fields);
+      return lack(cause::none, "the request sets fields of version " + std::to_string(needs.fields)
+                                   + " in " + member_text<Tag>() + ": "
+                                   + step_to_add_fields(needs.fields));
     const auto version = is_apart ? needs.type : std::max(needs.type, needs.fields);
     if (needed > version_of<M> && follows_protocol<machine> && needs.type > in(version_of<M>))
-      return cause_text::request_for + member_text<Tag>() + cause_text::needs_protocol;
+      return lack(cause::needs_switch, "the request for " + member_text<Tag>()
+                                           + " needs a newer version of its structure: update all "
+                                             "nodes, and run nodectl finish-update");
     if (needed == no_version)
-      return "the request needs version " + std::to_string(version) + " of " + member_text<Tag>()
-             + ": " + step_to_add_row(version);
-    return cause_text::request_for + member_text<Tag>() + cause_text::needs + std::to_string(needed)
-           + cause_text::receiver_uses + std::to_string(cluster);
+      return lack(cause::none, "the request needs version " + std::to_string(version) + " of "
+                                   + member_text<Tag>() + ": " + step_to_add_row(version));
+    return lack(cause::needs_switch, "the request for " + member_text<Tag>() + " needs version "
+                                         + std::to_string(needed)
+                                         + " of the state machine, but its receiver uses version "
+                                         + std::to_string(cluster));
   }
 };
 

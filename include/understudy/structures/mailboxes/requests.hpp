@@ -8,13 +8,15 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/versions/protocol_fields.hpp>
+#include <understudy/detail/named/mailboxes/outcome.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace understudy::structures::mail {
@@ -94,20 +96,23 @@ struct letter {
   template <class Archive> void serialize(Archive& archive) { archive(to, body, delay); }
 };
 
-/// The end of a request: its encoded reply, or the text of its error.
+/// The end of a request, with the fields of its `outcome`.
 struct answer {
   ticket request = {};
   errc error = errc::none;
   bytes body = {};
-  template <class Archive> void serialize(Archive& archive) { archive(request, error, body); }
-};
+  bytes reason = {};
 
-/// Deletes a reply or a reason. Its caller still learns whether the message has had its effect.
-inline void drop_reply(errc& error, bytes& body) {
-  if (error == errc::none && !body.empty())
-    error = errc::reply_too_large;
-  body = {};
-}
+  [[nodiscard]] static answer to(ticket request, outcome end) {
+    return {request, end.error, std::move(end.body), std::move(end.reason)};
+  }
+  [[nodiscard]] outcome end() const { return {error, body, reason}; }
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(request, error, body);
+    understudy::detail::added_in_protocol<13>(archive, reason);
+  }
+};
 
 /// Appends the messages of one caller. Each is accepted or refused by itself.
 struct send {
@@ -199,6 +204,12 @@ struct attempt {
   address name = {};
   fencing_token token = {};
   turn_number turn = {};
+
+  /// Returns the attempt of a message behind this one. Such a follower has no turn while it runs,
+  /// so its id takes that place. No id equals a turn.
+  [[nodiscard]] attempt for_follower(message_number id) const { return {name, token, {id.value}}; }
+  [[nodiscard]] bool is_of_follower(message_number id) const { return turn.value == id.value; }
+
   template <class Archive> void serialize(Archive& archive) { archive(name, token, turn); }
 };
 
@@ -267,30 +278,22 @@ struct result {
   std::optional<payload> state = {}; ///< none: unchanged
   bool erases = false;
   std::vector<letter> letters = {};
+  bytes reason = {}; ///< the `wire::reason` of a refusal, from version 7 on
 
   [[nodiscard]] std::uint64_t size() const {
-    auto sum = item_bytes + of.name.size() + reply.size() + (state ? state->data.size() : 0);
+    auto sum = item_bytes + of.name.size() + reply.size() + reason.size()
+               + (state ? state->data.size() : 0);
     for (const auto& one : letters)
       sum += one.size();
     return sum;
   }
   template <class Archive> void serialize(Archive& archive) {
     archive(of, how, reply, state, erases, letters);
+    understudy::detail::added_in_protocol<13>(archive, reason);
   }
 };
 
 enum class verdict : std::uint8_t { done, outdated, repeated, set_aside };
-
-/// Each result consumes its message, stores the state and the answer, and sends the letters. With
-/// any other verdict than `done`, it does none of that.
-struct finish {
-  struct reply {
-    std::vector<verdict> verdicts = {};
-    template <class Archive> void serialize(Archive& archive) { archive(verdicts); }
-  };
-  std::vector<result> results = {};
-  template <class Archive> void serialize(Archive& archive) { archive(results); }
-};
 
 // -- operators ------------------------------------------------------------------------------------
 
@@ -301,7 +304,11 @@ struct list_aside {
     address to = {};
     payload body = {};
     std::string reason = {};
-    template <class Archive> void serialize(Archive& archive) { archive(id, to, body, reason); }
+    bool has_ended_hosts = false; ///< it is set aside for two deaths
+    template <class Archive> void serialize(Archive& archive) {
+      archive(id, to, body, reason);
+      understudy::detail::added_in_protocol<13>(archive, has_ended_hosts);
+    }
   };
   struct reply {
     std::vector<item> items = {};
@@ -371,7 +378,6 @@ private:
 namespace understudy::structures::detail {
 
 using understudy::detail::cause;
-using understudy::detail::cause_of;
-namespace cause_text = understudy::detail::cause_text;
+using understudy::detail::caused_by;
 
 } // namespace understudy::structures::detail

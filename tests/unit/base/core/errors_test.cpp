@@ -111,4 +111,23 @@ TEST_CASE("a broken invariant says where, what and why") {
   }
 }
 
+TEST_CASE("had_no_effect is false for each error after which a command may have been applied") {
+  std::string others;
+  for (const auto& [code, name] : detail::errc_names)
+    if (!had_no_effect(code))
+      others.append(name).append(" ");
+  CHECK(
+      others
+      == "none session_unknown sequence_reused already_answered reply_too_large outcome_unknown ");
+}
+
+TEST_CASE("a text is private unless its author makes it public") {
+  CHECK(fail(errc::rejected, "secret").value().public_text.empty());
+  CHECK(fail_publicly(errc::rejected, "sold out").value().public_text == "sold out");
+  const auto thrown = detail::partly_public(errc::rejected, "it threw", ": secret");
+  CHECK(detail::published(thrown).public_text == "it threw");
+  CHECK(detail::wrapped(errc::timed_out, "late: ", thrown).public_text == "late: it threw");
+  CHECK(detail::wrapped(errc::timed_out, "late: ", {errc::busy, "secret"}).public_text.empty());
+}
+
 } // namespace errors_test

@@ -170,7 +170,7 @@ TEST_CASE("a refused number stays refused, for the same reason") {
   const auto refuse = [&](const command& c, std::string_view reason) {
     const auto what = d.table.decide(c);
     REQUIRE_FALSE(what.answer);
-    return d.table.record_refusal(what, c, {}, reason);
+    return d.table.record_refusal(what, c, {}, public_failure(errc::rejected, std::string{reason}));
   };
   const failure why{errc::rejected, "too few"};
   CHECK(refuse(request({1}, 1), "too few").error() == why);
@@ -184,12 +184,31 @@ TEST_CASE("a refused number stays refused, for the same reason") {
   CHECK(d.run(request({1}, 2)).error() == failure{errc::rejected});
 }
 
+TEST_CASE("from protocol version 13 on, a stored refusal keeps all its fields") {
+  driver d;
+  auto roster = roster_of({1});
+  roster.protocol_version = 13;
+  d.table.follow(roster, {});
+  const failure why{errc::rejected, "the mailboxes are full: bob", {}, "full", "sold out"};
+  const auto c = request({1}, 1);
+  REQUIRE_FALSE(d.table.record_refusal(d.table.decide(c), c, {}, why));
+  d.table = wire::decode<session_table>(wire::encode(d.table).view()).value();
+  const auto again = d.run(c).error();
+  CHECK(again == why);
+  CHECK(again.public_text == "sold out");
+  CHECK((again.cause == detail::cause::none));
+  CHECK(code_of(d.run(request({1}, 1, "other"))) == errc::sequence_reused);
+  CHECK(code_of(d.table.settle({{1}, {1}}, {})) == errc::not_applied);
+  d.table.purge({9});
+  CHECK(d.run(c).error() == failure{errc::rejected});
+}
+
 TEST_CASE("releases that know no refusals read a refused number as used up, and keep the reason") {
   driver d;
   d.table.follow(roster_of({1}), {});
   const auto c = request({1}, 1);
   const auto what = d.table.decide(c);
-  REQUIRE_FALSE(d.table.record_refusal(what, c, {}, "too few"));
+  REQUIRE_FALSE(d.table.record_refusal(what, c, {}, {errc::rejected, "too few"}));
 
   // The form in which release d1a1925 reads and writes a result. To it, 3 is a number that was
   // settled before its command was applied: a retry gets `not_applied`.

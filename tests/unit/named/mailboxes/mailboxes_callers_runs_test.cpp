@@ -323,7 +323,7 @@ private:
   void serve() {
     host_.value += !calm_since_ && random_.chance(0.01) ? 1 : 0;
     send(mail::join{host_, 700ms}, [this](structures::fencing_token token) {
-      send(mail::take{token}, [this](const mail::take::reply& got) {
+      send(mail::take_guarded{{mail::take{token}}}, [this](const mail::take_guarded::reply& got) {
         for (const auto& one : got.first)
           send(mail::read_states{{one.of.name}},
                [this, one](const mail::read_states::reply& found) {

@@ -165,7 +165,7 @@ TEST_CASE("the table of changes admits that it has forgotten some") {
 struct salted_office : keyed_office {
   [[nodiscard]] std::vector<std::string> message_keys() const {
     std::vector<std::string> all;
-    for (const auto& one : ask(mail::take_full{{host}}).first)
+    for (const auto& one : structure_support::work_in(machine, {host}).first)
       all.push_back(mail::key_of(one.salt, one.id));
     return all;
   }
@@ -249,7 +249,7 @@ struct open_store {
     const auto host = apply(mail::join{{1}, 1h});
     for (const auto* name : {"k/a", "k/b", "k/c"})
       apply(mail::letter{name});
-    for (const auto& one : port.get().member<boxes>().query(mail::take{host}).first)
+    for (const auto& one : structure_support::work_in(port.get().member<boxes>(), {host}).first)
       batch.results.push_back({{{.of = one.of, .state = text("new")}}});
   }
 

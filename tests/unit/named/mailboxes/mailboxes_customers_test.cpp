@@ -21,9 +21,10 @@ struct office : updated_office {
   explicit office(std::uint32_t version = 6) { use_version(version); }
 
   mail::send::reply send_as(const std::string& caller, const std::string& key) {
-    return apply(
-        mail::send_inner{{{{7}, 0, 1h, {{{"cart/1", text("add")}, {++tickets}, true}}}, {key}},
-                         {{{caller, mail::asker::of_caller}}}});
+    const mail::send_inner what{
+        {{{7}, 0, 1h, {{{"cart/1", text("add")}, {++tickets}, true}}}, {key}},
+        {{.caller = caller}}};
+    return apply(wire::decode<mail::send_inner>(wire::encode(what).view()).value());
   }
 
   [[nodiscard]] mail::answer last_answer() const {
@@ -47,9 +48,14 @@ TEST_CASE("a host gets the name of the caller, also after a snapshot and over th
   x.send_as("bob", "k");
   x.apply_and_reload(mail::renew{{1}, x.lease});
   for (const std::string caller : {"ann", "bob"}) {
-    const auto sent = wire::encode(x.ask(mail::take_guarded{{mail::take{x.host}}}));
-    const auto got = wire::decode<mail::take_guarded::reply>(sent.view()).value();
-    CHECK(got.callers.at(got.first.at(0).of.turn) == caller);
+    for (const bool knows_fields : {false, true}) {
+      const mail::take_guarded asked{{mail::take{x.host}}, 0, knows_fields};
+      const auto got = answer_query(x.machine, encode_query<structures::mailboxes>(asked))
+                           .and_then(decode_reply<mail::take_guarded>)
+                           .value();
+      CHECK(got.callers.at(got.first.at(0).of.turn) == caller);
+      CHECK(got.replaced_through == 0);
+    }
     x.finish_first();
   }
 }

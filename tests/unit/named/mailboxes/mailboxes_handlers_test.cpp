@@ -25,7 +25,7 @@ struct ticking : guarded_office {
   ticking() {
     apply(mail::renew{{1}, 1h});
     apply(mail::letter{"a"});
-    end("a", {{}, {{"t", text("tick"), 3s}, {"t", {}, 10s}}});
+    end("a", {{}, {{"t", text("tick"), 3s, 10s}}});
   }
 
   [[nodiscard]] interval left() const {
@@ -88,14 +88,14 @@ TEST_CASE_FIXTURE(ticking, "a periodic timer ends like any other, with its faile
 TEST_CASE_FIXTURE(ticking, "a period counts as no further message of its handler") {
   apply(mail::set_limits{{.letters_max = 1}});
   apply(mail::letter{"b"});
-  CHECK(end("b", {{}, {{"t", text("tick"), 1s}, {"t", {}, 1s}}}) == mail::verdict::done);
+  CHECK(end("b", {{}, {{"t", text("tick"), 1s, 1s}}}) == mail::verdict::done);
 }
 
 TEST_CASE_FIXTURE(updated_office,
                   "before version 5, a delay without a body still cancels a timer") {
   use_version(4);
   apply(mail::letter{"a"});
-  finish_first({{}, {{"t", text("tick"), 3s}, {"t", {}, 10s}}});
+  finish_first({{}, {{"t", text("tick"), 3s, 10s}}});
   CHECK(usage().delayed == 0);
 }
 

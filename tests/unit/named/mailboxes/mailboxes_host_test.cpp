@@ -122,7 +122,7 @@ TEST_CASE_FIXTURE(hosting, "a surplus slot serves until none of its handlers run
     end(name);
     run();
   }
-  CHECK(machine.query(mail::take{other}).first.size() == 1);
+  CHECK(work_in(machine, {other}).first.size() == 1);
 }
 
 TEST_CASE_FIXTURE(hosting, "failed attempts have pauses without an actor") {
@@ -424,7 +424,7 @@ TEST_CASE_FIXTURE(updating, "no handler begins while the raise is open or has to
 
 TEST_CASE_FIXTURE(updating, "an older host delays no message, and its end is followed by a raise") {
   start_host();
-  const auto slots = machine.query(mail::take{old_host}).slots;
+  const auto slots = work_in(machine, {old_host}).slots;
   apply(mail::hand_over{old_host, {slots.at(mail::slot_of("k/1")).token}, true});
   used = 2;
   CHECK(next_version() == 1);

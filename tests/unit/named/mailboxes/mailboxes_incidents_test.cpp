@@ -33,7 +33,7 @@ using event_counts = std::map<std::string_view, std::uint64_t>;
 class incident_run : chain_handlers {
 public:
   incident_run(std::uint64_t seed, std::uint32_t format, event_counts& seen)
-      : world_{seed, format}, seen_{seen}, has_journals_{format >= 6} {
+      : world_{seed, format}, seen_{seen} {
     threads_max = random().chance(0.5) ? 256 : 2 + random().below(6);
     world_.on_applied = std::bind_front(&incident_run::follow, this);
     for (auto left = 2 + random().below(3); left > 0; --left)
@@ -368,8 +368,7 @@ private:
   void erase(const mail::list_aside::item& dead) {
     if (dead.id.value != 0)
       ledger_.note(dead.body);
-    has_journals_ ? repair(dead.to, mail::erase_aside{dead.id})
-                  : repair(dead.to, mail::erase{dead.id});
+    repair(dead.to, mail::erase_aside{dead.id});
   }
 
   void erase(const mail::address& name) {
@@ -379,12 +378,11 @@ private:
       if (one.to == name)
         ledger_.note(one.body);
     const mail::erase_names what{.name = name};
-    has_journals_ ? repair(name, mail::erase_actors{what}) : repair(name, what);
+    repair(name, mail::erase_actors{what});
   }
 
   void cancel_fees() {
-    if (has_journals_)
-      world_.submit(mail::cancel_timers{.kind = "transfer", .key = "fee", .is_prefix = true});
+    world_.submit(mail::cancel_timers{.kind = "transfer", .key = "fee", .is_prefix = true});
   }
 
   /// Without `includes_poisoned`, it leaves the pause that the cluster has given to that name.
@@ -446,7 +444,6 @@ private:
 
   mail_world world_;
   event_counts& seen_;
-  const bool has_journals_;
   money_ledger ledger_;
   const bool is_storm_ = random().chance(0.6);
   const bool is_durable_ = random().chance(0.7);
@@ -470,7 +467,9 @@ TEST_CASE("A7 to A9, A18, A21 to A25: an incident costs only the names that it c
   const auto seeds = number_from("UNDERSTUDY_STRUCTURE_SEEDS", 40);
   event_counts seen;
   for (auto seed = first; seed < first + seeds; ++seed)
-    for (const auto& rule : incident_run{seed, mailboxes::version_in(protocol_newest), seen}.play())
+    for (const auto format
+         = mailboxes::version_in(seed % 4 == 0 ? protocol_oldest : protocol_newest);
+         const auto& rule : incident_run{seed, format, seen}.play())
       FAIL_CHECK(rule, " (seed ", seed, ")");
   std::string text;
   for (const auto& [event, times] : seen)
@@ -479,22 +478,6 @@ TEST_CASE("A7 to A9, A18, A21 to A25: an incident costs only the names that it c
   for (const auto* event : {"crashes", "doubts", "trials", "reports during a risk", "transfers",
                             "requests of dead letters", "timed reports", "followers"})
     CHECK_MESSAGE((seen[event] > 0 || seeds < 40), "the runs had no ", std::string{event});
-}
-
-TEST_CASE("the incidents find the faults of mailboxes 5") {
-  std::set<std::string> missed{"A7: two actors hold one name",
-                               "A9: a message has ended three processes",
-                               "A18: one incident has put a bystander on trial",
-                               "A21: a name waits for the lease of a node that is back",
-                               "A22: a trial begins although a death would lose the data",
-                               "A24: a transfer has paid twice",
-                               "A24: money is missing, and no operator was told"};
-  event_counts seen;
-  for (std::uint64_t seed = 1; seed <= 300 && !missed.empty(); ++seed)
-    for (const auto& rule : incident_run{seed, 5, seen}.play())
-      missed.erase(rule);
-  for (const auto& rule : missed)
-    FAIL_CHECK("no run has found: ", rule);
 }
 
 } // namespace mailboxes_incidents_test

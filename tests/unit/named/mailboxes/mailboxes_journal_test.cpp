@@ -289,7 +289,7 @@ struct timing : journaled_office {
     return ask(mail::list_delayed{.name = "a"}).items.at(0).left;
   }
 
-  const std::vector<mail::timer_change> periodic{{"t", text("tick"), 10s}, {"t", {}, 10s}};
+  const std::vector<mail::timer_change> periodic{{"t", text("tick"), 10s, 10s}};
 };
 
 TEST_CASE_FIXTURE(timing, "a failed tick with a request outlasts later ticks, and its timer") {
@@ -370,7 +370,7 @@ TEST_CASE_FIXTURE(timing, "only an equal periodic timer keeps its rhythm") {
     change({{"t", text("tock"), 10s}, periodic[1]});
   }
   SUBCASE("not one with another period") {
-    change({periodic[0], {"t", {}, 11s}});
+    change({{"t", text("tick"), 10s, 11s}});
   }
   SUBCASE("not one that was canceled") {
     change({{"t"}, periodic[0], periodic[1]});

@@ -409,7 +409,7 @@ TEST_CASE_FIXTURE(loaded, "a message that has passed its trial needs no further 
 TEST_CASE_FIXTURE(loaded, "the next host logs a message that has ended two hosts") {
   use_version(2);
   add_backlog(1);
-  apply(mail::begin{machine.query(mail::take{apply(mail::join{{2}, 1s})}).first.at(0).of});
+  apply(mail::begin{work_in(machine, {apply(mail::join{{2}, 1s})}).first.at(0).of});
   run(1s);
   start_host();
   CHECK(warnings_with("to k/0 is set aside, because two hosts have died with it") == 1);

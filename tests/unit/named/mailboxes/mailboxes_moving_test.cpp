@@ -29,7 +29,7 @@ struct moving : host_bench {
   }
 
   [[nodiscard]] std::size_t slots_of(fencing_token other) const {
-    const auto all = machine.query(mail::take{other}).slots;
+    const auto all = work_in(machine, {other}).slots;
     return all.size()
            - static_cast<std::size_t>(
                std::ranges::count(all, fencing_token{}, &mail::share::token));
@@ -46,7 +46,7 @@ struct moving : host_bench {
   void balance_others() {
     for (const auto one : others) {
       mail::hand_over surplus{one};
-      for (const auto slot : machine.query(mail::take{one}).slots)
+      for (const auto slot : work_in(machine, {one}).slots)
         if (slot.is_surplus)
           surplus.slots.push_back(slot.token);
       if (!surplus.slots.empty())

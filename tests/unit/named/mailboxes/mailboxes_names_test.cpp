@@ -169,7 +169,7 @@ TEST_CASE_FIXTURE(office, "an erasure removes all data of one name, and answers 
 TEST_CASE_FIXTURE(office, "an erasure takes the slot's token from a host of version 1") {
   replace_dead_host();
   handle("k/a", stores);
-  const auto token = [&] { return ask(mail::take{host}).slots.at(mail::slot_of("k/a")).token; };
+  const auto token = [&] { return work_in(machine, {host}).slots.at(mail::slot_of("k/a")).token; };
   const auto before = token();
   apply(mail::erase_names{"k", "a"});
   CHECK(token() > before);

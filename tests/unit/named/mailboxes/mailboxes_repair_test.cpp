@@ -299,7 +299,7 @@ TEST_CASE_FIXTURE(host_bench,
   const auto dead = apply(mail::join{{9}, 1s});
   for (const auto* name : {"k/a", "k/a", "k/b", "k/b", "k/c"})
     apply(mail::letter{name});
-  for (const auto& one : machine.query(mail::take{dead}).first)
+  for (const auto& one : work_in(machine, {dead}).first)
     if (one.of.name == "k/b")
       apply(mail::begin{one.of});
   run(1s);

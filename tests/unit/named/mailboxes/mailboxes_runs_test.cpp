@@ -52,7 +52,7 @@ private:
   void act() override {
     if (all_.empty())
       begin_run();
-    if (format() < newest && random().chance(format() < 5 ? 0.5 : update_chance_))
+    if (format() < newest && random().chance(format() < 6 ? 0.5 : update_chance_))
       send(any_caller(), mail::raise_version{is_hasty_ ? newest : format() + 1});
     auto& process = *running_.at(random().below(running_.size()));
     if (trouble_ == trouble::any && random().chance(0.15))
@@ -248,7 +248,7 @@ private:
 
   /// A risk to the data soon ends.
   void report(const auto& what, interval delay) {
-    if (format() < 5)
+    if (format() < 6)
       return;
     run().schedule(delay, [this, what] { send(any_caller(), what); });
     if (what.defers_trials)
@@ -287,7 +287,7 @@ private:
   // -- the deadly name ----------------------------------------------------------------------------
 
   [[nodiscard]] bool is_poisoned(const mail::address& name) {
-    if (trouble_ != trouble::deadly_name || name != deadly_name || format() < 5)
+    if (trouble_ != trouble::deadly_name || name != deadly_name || format() < 6)
       return false;
     return poison_ == poison::all || (poison_ == poison::every_second && ++offered_ % 2 == 0);
   }
@@ -436,12 +436,13 @@ private:
       judge(got.waiting + got.delayed == 0, "messages still wait");
     });
     for (const auto* one : running_)
-      ask_anyone(mail::take{one->token()}, [judge](const mail::take::reply& got) {
-        const auto owned
-            = std::ranges::count_if(got.slots, [](auto slot) { return slot.token.value != 0; });
-        judge(owned == 85 || owned == 86,
-              "one of three hosts has " + std::to_string(owned) + " slots");
-      });
+      ask_anyone(mail::take_guarded{{mail::take{one->token()}}},
+                 [judge](const mail::take_guarded::reply& got) {
+                   const auto owned = std::ranges::count_if(
+                       got.slots, [](auto slot) { return slot.token.value != 0; });
+                   judge(owned == 85 || owned == 86,
+                         "one of three hosts has " + std::to_string(owned) + " slots");
+                 });
   }
 
   /// Repeats a query, because a node may be outside the cluster, or have a low `calls_max`.

@@ -38,18 +38,6 @@ TEST_CASE_FIXTURE(takeover,
   CHECK_FALSE(work().at(1).is_suspect);
 }
 
-TEST_CASE_FIXTURE(takeover,
-                  "a host without take_timed gets a contested slot only after the old lease") {
-  add_host({{2}, 2});
-  report({1});
-  apply(mail::letter{"a"});
-  const auto early = ask(mail::take{host});
-  CHECK(early.first.empty());
-  CHECK(early.slots.at(0).token.value == 0);
-  wait(lease);
-  CHECK(ask(mail::take{host, early.seen}).first.size() == 1);
-}
-
 TEST_CASE_FIXTURE(takeover, "a trial that could lose the data waits for the old lease") {
   add_host({{2}, 2});
   apply(mail::letter{"a"});

@@ -98,12 +98,12 @@ TEST_CASE_FIXTURE(post_office, "answers stay until they are seen, or their calle
 TEST_CASE_FIXTURE(post_office, "a host takes each first message once, in bounded pages") {
   for (int i = 0; i < 1'500; ++i)
     apply(mail::letter{std::to_string(i)});
-  const auto first = machine.query(mail::take{host});
+  const auto first = structure_support::work_in(machine, {host});
   CHECK(first.has_more);
-  const auto second = machine.query(mail::take{host, first.seen});
+  const auto second = structure_support::work_in(machine, {host, first.seen});
   CHECK(first.first.size() + second.first.size() == 1'500);
   CHECK(second.slots.empty());
-  CHECK(machine.query(mail::take{host, second.seen}).first.empty());
+  CHECK(structure_support::work_in(machine, {host, second.seen}).first.empty());
 }
 
 TEST_CASE_FIXTURE(post_office, "hosts that hand over their surplus get equal shares") {
@@ -113,13 +113,13 @@ TEST_CASE_FIXTURE(post_office, "hosts that hand over their surplus get equal sha
     for (std::size_t i = 0; i < 3 * hosts.size(); ++i) { // the remainder can move in each round
       const auto one = hosts[i % hosts.size()];
       mail::hand_over surplus{one};
-      for (const auto slot : machine.query(mail::take{one}).slots)
+      for (const auto slot : structure_support::work_in(machine, {one}).slots)
         if (slot.is_surplus)
           surplus.slots.push_back(slot.token);
       apply(surplus);
     }
     for (const auto one : hosts) {
-      const auto slots = machine.query(mail::take{one}).slots;
+      const auto slots = structure_support::work_in(machine, {one}).slots;
       const auto foreign = std::ranges::count(slots, fencing_token{}, &mail::share::token);
       CHECK(256 - static_cast<std::size_t>(foreign) - 256 / hosts.size() <= 1);
     }
@@ -133,6 +133,13 @@ TEST_CASE("the first host sets the version, and older hosts are refused") {
   boxes.apply(mail::join{{2}, 1s, 3});
   CHECK(boxes.is_refused_for("version 2 is in use", mail::join{{3}, 1s, 1}));
   CHECK(boxes.is_refused_for("needs version 3", mail::letter{"a", {{}, 3}}));
+}
+
+TEST_CASE_FIXTURE(post_office, "the queries of older hosts keep their places, and are refused") {
+  for (const auto& asked : {encode_query<mailboxes>(mail::take{host}),
+                            encode_query<mailboxes>(mail::take_timed{{host}}),
+                            encode_query<mailboxes>(mail::take_full{{host}})})
+    CHECK(answer_query(machine, asked).error().detail.ends_with("update that host"));
 }
 
 struct derived : mailboxes {
@@ -157,8 +164,7 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
   const mail::attempt asking{"cart/42", last.of.token, {40}};
   const auto checked = testing::check_compatibility<mailboxes>(
       std::filesystem::path{__FILE__}.parent_path() / "golden" / "mailboxes", mail::join{{1}, 1h},
-      mail::send{{7}, 0, 1h, {{one, {1}, true}, {one, {2}, true}, {{}, {3}}}},
-      mail::take{{1}, {258}}, mail::begin{turn(3)},
+      mail::send{{7}, 0, 1h, {{one, {1}, true}, {one, {2}, true}, {{}, {3}}}}, mail::begin{turn(3)},
       mail::finish{{{turn(3),
                      mail::ending::handled,
                      bytes{"yes"},
@@ -172,20 +178,19 @@ TEST_CASE("the commands of mailboxes have their recorded bytes, replies and effe
       mail::revive{{4}}, mail::erase{{4}}, one, mail::join{{2}, 1h, 2}, mail::renew{{1}, 2h},
       mail::hand_over{{1}, {slot}}, mail::leave{{1}}, mail::raise_version{2},
       mail::set_limits{{1, 2, 3, 4, 5}}, mail::get_usage{}, mail::set_limits{},
-      mail::introduce{{259}, {{5}, 6, "e"}}, mail::take_timed{{{259}, {519}}},
+      mail::introduce{{259}, {{5}, 6, "e"}},
       mail::finish_timed{{{{moved(10)}, {{"t", text("ring"), 1h}, {"u"}}},
                           {{moved(23), mail::ending::crashed}, {}, {2h, 4, true}}}},
       mail::list_names{"cart", "4", "b", 7}, mail::list_oldest{3},
       mail::describe_name{"cart", "42"}, mail::report_end{{5}, {99}, {8}, true},
       mail::erase_names{"cart", "4", true, false, "c"}, mail::set_key_limits{{2h, 9'000}},
       mail::send_keyed{{{7}, 0, 1h, {{one, {4}, true}, {one, {5}, true}}}, {"k", "k"}},
-      mail::join{{3}, 1h, 2}, mail::take_timed{{{521}, {778}}},
-      mail::claim{{521}, 1, true, {last.of.turn}},
+      mail::join{{3}, 1h, 2}, mail::claim{{521}, 1, true, {last.of.turn}},
       mail::finish_submitting{{{{last, {}, {}, bytes{"command"}}}, {{last}}}},
-      mail::get_key_usage{}, mail::read_changes{{20}}, mail::take_full{{{521}, {778}}},
-      mail::enlist{{521}}, mail::letter{"cart/42", text("again")},
+      mail::get_key_usage{}, mail::read_changes{{20}}, mail::enlist{{521}},
+      mail::letter{"cart/42", text("again")},
       mail::send_inner{{{{7}, 0, 1h, {{{"b", text("inner")}, {6}, true}}}}, {{asking, 1}}},
-      mail::finish_timed{{{{asking}, {{"t", text("tick"), 1h}, {"t", {}, 2h}}}}}, one,
+      mail::finish_timed{{{{asking}, {{"t", text("tick"), 1h, 2h}}}}}, one,
       mail::set_state{"cart", "42", text("set"), 1}, mail::set_state{"cart", "42", text("set")},
       mail::pause_names{"cart", "4", true, "why"},
       mail::send{{7}, 0, 1h, {{one, {7}, true}, {one, {8 | mail::send::item::patient}, true}}},

@@ -13,7 +13,6 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
@@ -392,7 +391,7 @@ private:
     if (reply)
       sums_.add(*reply, carried);
     if (!reply && reply.error().code == errc::rejected)
-      return sessions_.record_refusal(what, c, e.stamp, reply.error().detail);
+      return sessions_.record_refusal(what, c, e.stamp, reply.error());
     if (!reply) {
       stop(e.index, reply.error().detail, reply.error().code == errc::machine_stopped, out);
       return reply;
@@ -636,8 +635,7 @@ private:
     if (torn)
       state_ = trust::torn;
     failed_ = machine_failed{.index = before,
-                             .why = detail::cause_text::before_entry + std::to_string(before.value)
-                                    + ": " + why,
+                             .why = "before entry " + std::to_string(before.value) + ": " + why,
                              .torn = torn,
                              .is_wrong = state_ == trust::wrong};
     out.tell(*failed_);
@@ -762,7 +760,7 @@ private:
       result = wants_news ? machine_->answer_news(body, at) : machine_->answer(body, at);
     });
     if (why) // the state machine still runs, and a retry would throw again
-      return fail(errc::rejected, "the query threw: " + *why);
+      return tl::unexpected{detail::partly_public(errc::rejected, "the query threw", ": " + *why)};
     return result;
   }
 

@@ -11,7 +11,9 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/errors/old_texts.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
+#include <understudy/detail/base/wire/reason.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
@@ -30,24 +32,28 @@ struct stored_reply {
     none = 0,      ///< no result yet
     applied = 1,   ///< applied, with the state machine's reply in `reply`
     too_large = 2, ///< applied, but the reply was too large to store
-    burnt = 3,     ///< never applied: used up by `settle`, or refused by the state machine
+    burnt = 3,     ///< never applied: used up by `settle`, or refused before protocol 13
+    refused = 4,   ///< refused by the state machine, with a `wire::reason` in `reply`
   };
   kind what = kind::none;
   std::uint64_t command = 0; ///< digest of the command that had this number; 0: it was settled
   bytes reply = {};          ///< the state machine's reply, or the reason for its refusal
   log_index index = {};      ///< the entry that applied the command; 0: unknown
 
-  /// Returns true if the state machine refused the command. Releases without refusals correctly
-  /// read the number as used up.
-  [[nodiscard]] bool refused() const { return what == kind::burnt && command != 0; }
+  /// Returns true if the state machine refused the command.
+  [[nodiscard]] bool refused() const {
+    return what == kind::refused || (what == kind::burnt && command != 0);
+  }
 
   /// Returns the result for the caller.
   [[nodiscard]] expected<bytes> result() const {
     UNDERSTUDY_ASSERT(what != kind::none, "a stored reply has a kind");
     if (what == kind::applied)
       return reply;
+    if (what == kind::refused)
+      return tl::unexpected{wire::decode_reason(errc::rejected, reply)};
     if (refused())
-      return fail(errc::rejected, std::string{reply.text()});
+      return tl::unexpected{detail::old_texts::read_result(errc::rejected, reply.text())};
     return fail(what == kind::too_large ? errc::reply_too_large : errc::not_applied);
   }
 
@@ -130,8 +136,8 @@ public:
     *this = {};
     forget_below(below);
     for (auto& [number, stored] : kept) {
-      const bool known
-          = stored.what >= stored_reply::kind::applied && stored.what <= stored_reply::kind::burnt;
+      const bool known = stored.what >= stored_reply::kind::applied
+                         && stored.what <= stored_reply::kind::refused;
       if (number < end_ || !fits(number) || !known)
         throw wire::malformed{"replies that no session can hold"};
       store(number, std::move(stored));

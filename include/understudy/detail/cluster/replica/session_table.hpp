@@ -110,9 +110,11 @@ public:
   /// Completes a command that the state machine refused, and returns the result for the caller.
   /// Stores the reason if the session has space for it.
   [[nodiscard]] expected<bytes> record_refusal(const decision& d, const command& c, log_time stamp,
-                                               std::string_view reason) {
-    return store(d, c, stamp, bytes{reason}, stored_reply::kind::burnt, stored_reply::kind::burnt)
-        .result();
+                                               const failure& why) {
+    using enum stored_reply::kind;
+    if (protocol_ >= detail::reasons_since)
+      return store(d, c, stamp, wire::encode_reason(why), refused, refused).result();
+    return store(d, c, stamp, bytes{detail::old_texts::write_result(why)}, burnt, burnt).result();
   }
 
   /// Returns the result of a request. Without a result, it uses up the number, so the request is

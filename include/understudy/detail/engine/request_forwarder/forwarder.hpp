@@ -23,8 +23,6 @@
 #include <understudy/core/random.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/detail/base/core/calls/data_age.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
-#include <understudy/detail/base/core/errors/passing_refusal.hpp>
 #include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 #include <understudy/detail/engine/request_forwarder/command_copies.hpp>
@@ -405,7 +403,7 @@ private:
       return {errc::removed, "this node has left the roster: restart it to rejoin"};
     if (options_.check)
       if (auto good = options_.check(c.body); !good)
-        return detail::as_lasting(std::move(good.error()));
+        return std::move(good.error());
     if (c.body.size() > rules_.command_bytes_max && !roster())
       return {errc::no_leader, "this node does not know command_bytes_max of its cluster yet"};
     if (c.body.size() > rules_.command_bytes_max)
@@ -556,8 +554,8 @@ private:
 
   [[nodiscard]] failure lacks_version(const bytes& body, std::uint32_t since) const {
     if (options_.since_of(body, protocol_newest) < since)
-      return {errc::version_not_in_use,
-              std::string{"the command"} + detail::cause_text::needs_protocol};
+      return {errc::version_not_in_use, "the command needs a newer version of its structure: "
+                                        "update all nodes, and run nodectl finish-update"};
     return {errc::version_not_in_use, "the command needs version " + std::to_string(since)
                                           + " of the state machine, but the cluster uses "
                                           + std::to_string(version_)};

@@ -73,9 +73,7 @@ private:
       call_result value;
     };
     const auto own = std::make_shared<slot>();
-    begin([own, on_result = how.on_result](expected<bytes> got) {
-      if (on_result)
-        on_result(got);
+    begin([own](expected<bytes> got) {
       const std::lock_guard lock{own->mutex};
       own->value = std::move(got);
       own->is_filled.notify_one();
@@ -118,17 +116,6 @@ private:
   return fail(errc::stopped, "the attempt of " + by.link->name + " has ended");
 }
 
-/// Returns the refusal that the newest such request got after its attempt was deferred. Before its
-/// version 6, `mailboxes` keeps no refusal, so each repetition would be deferred again.
-[[nodiscard]] inline call_result late_refusal(const open_calls& of, const mail::address& to,
-                                              std::uint32_t count, std::uint64_t digest) {
-  const auto found = of.requests.find({to, count});
-  if (found == of.requests.end() || found->second->digest != digest)
-    return {};
-  const std::lock_guard lock{found->second->mutex};
-  return found->second->refusal;
-}
-
 /// Defers the attempt while its target is paused or busy, which must not count as a no. The last
 /// thread that could run the target is deferred too, unless its reply is quick. The next attempt
 /// finds the request by its key.
@@ -138,28 +125,14 @@ private:
   constexpr interval time_per_try = std::chrono::milliseconds{100};
   constexpr interval busy_pause = std::chrono::seconds{1};
   auto& calls = *by.link->calls;
-  if (by.current.asked.size() == 1 && std::exchange(calls.deferred, {}) != by.current.id)
-    calls.requests.clear();
-  const auto digest = digest_of(what.body.data.view());
-  if (auto refusal
-      = asker.terms ? call_result{} : late_refusal(calls, what.to, asker.count, digest))
-    return refusal;
-  const auto sent = calls.requests[{what.to, asker.count}]
-      = std::make_shared<open_calls::request>(digest);
   const auto wait = calls.begin_wait(*by.link, what);
   call_port::patience how{calls.stop_token(*by.link)};
-  how.on_result = [sent](const expected<bytes>& got) {
-    if (const std::lock_guard lock{sent->mutex}; !got && got.error().code == errc::rejected)
-      sent->refusal = got;
-  };
   if (wait.fills_pool) // a first attempt rarely has a stored reply
     how.limit = time_per_try * static_cast<int>(std::min<std::uint64_t>(by.current.tries - 1, 100));
   auto got = port.request(std::move(what), std::move(asker), types, how);
   const bool is_busy = got && !*got && got->error().code == errc::overloaded;
-  if (is_busy || (!got && wait.fills_pool)) {
+  if (is_busy || (!got && wait.fills_pool))
     by.effects->again = mail::retry_terms::cut_short(is_busy ? busy_pause : interval{0});
-    calls.deferred = by.current.id;
-  }
   if (is_busy)
     by.decide(mail::ending::crashed, got->error().detail);
   return got;
@@ -187,16 +160,14 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
                                              + " requests: continue in a message to its own name"});
   if (by.current.decided) // the handler has seen an error that its next attempt may not see
     return fail(errc::outcome_unknown, by.current.decided->reason);
+  auto seen = by.current.journal.take();
+  if (!seen)
+    return end_attempt(mail::ending::too_large, seen.error());
+  terms.run = mail::run_terms::of(by.link->number.value).number;
+  terms.seen = std::move(*seen);
   mail::inner_origin own{
-      {by.effects->of, static_cast<std::uint32_t>(std::ranges::count(asked, to))}};
-  if (by.current.has_journal) {
-    auto seen = by.current.journal.take();
-    if (!seen)
-      return end_attempt(mail::ending::too_large, seen.error());
-    terms.run = mail::retry_terms::of_run(by.link->number.value).run();
-    terms.seen = std::move(*seen);
-    own.terms = std::move(terms);
-  }
+      {by.effects->of, static_cast<std::uint32_t>(std::ranges::count(asked, to))},
+      std::move(terms)};
   asked.push_back(to);
   auto got = request_or_defer(by, **port, std::move(*what), std::move(own), types)
                  .value_or(fail(errc::outcome_unknown, "the attempt has ended before the reply"));
@@ -238,12 +209,10 @@ template <class Ask>
       return ask(*port, how)
           .value_or(fail(errc::stopped, "the attempt has ended before the reply"));
     };
-    if (!by.current.has_journal)
-      return afresh();
     auto key = by.current.journal.key_for(target, what);
     auto earlier = earlier_result(by, *port, key, how);
     auto got = earlier ? std::move(*earlier) : afresh();
-    by.current.journal.note(std::move(key), got);
+    by.current.journal.note(std::move(key), got, by.current.format);
     return got;
   });
 }

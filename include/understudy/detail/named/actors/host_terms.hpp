@@ -4,7 +4,7 @@
 /// \file
 /// Checks the kinds and the options of a host, and derives its terms from them.
 
-#include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/errors/caller_texts.hpp>
 #include <understudy/detail/named/host/host_driver.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/structures/checks.hpp>
@@ -60,12 +60,11 @@ namespace understudy::structures::detail {
 
 /// Adds the remedy to the refusal of a host that is older than the kinds in use.
 [[nodiscard]] inline failure with_remedy(failure why, const mail::host_terms& terms) {
-  const auto found = understudy::detail::cause_in(why.detail);
-  if (found.is != cause::host_too_old)
+  if (why.cause != cause::host_too_old)
     return why;
-  const auto used = std::to_string(found.version);
+  const auto used = std::to_string(why.version);
   if (terms.has_one_version)
-    why.detail = std::string{found.before} + " of the service, but version " + used + " is in use";
+    understudy::detail::reword(why, " of the kinds", " of the service");
   why.detail += terms.has_one_version
                     ? ". Run a build whose service has version " + used + " or a later one"
                     : ". If this build has removed the newest kind, write `static constexpr "

@@ -51,18 +51,6 @@ public:
       obstacle_.clear();
   }
 
-  /// Keeps the result of `show` while the host waits for a newer version of `mailboxes`.
-  template <class Show> void wait(Show show) {
-    const std::lock_guard lock{wait_mutex_};
-    if (!remark_)
-      remark_ = show();
-  }
-
-  void end_wait() {
-    const std::lock_guard lock{wait_mutex_};
-    remark_ = nullptr;
-  }
-
   const understudy::detail::node_guests::condition obstacle = [this] {
     const std::lock_guard lock{mutex_};
     return obstacle_;
@@ -88,8 +76,6 @@ private:
   std::mutex mutex_;
   host_fitness fitness_;
   std::string obstacle_ = "the host of named actors has not joined yet";
-  std::mutex wait_mutex_; ///< the status reads `obstacle` while a remark changes it
-  std::shared_ptr<const void> remark_;
 };
 
 /// The data that all leases of a host share.
@@ -331,53 +317,23 @@ inline void look_for_progress(const understudy::detail::call_source& at,
 /// Calls `join` unless the host would misread the data of a kind.
 inline void check_types(const std::shared_ptr<const host_plan>& plan, interval deadline,
                         const lease_link& own, const std::function<void()>& join) {
-  own.call<mailboxes>(
-      mail::read_layouts{}, deadline,
-      [=](const expected<answered<mail::read_layouts::reply>>& got) {
-        if (!got) {
-          plan->admission->on_join(got.error());
-          return own.take_result(tl::unexpected{got.error()});
-        }
-        for (const auto& one : plan->terms.types)
-          if (const auto good
-              = one.check_initial(got->value.recorded)
-                    .and_then([&] { return one.check(got->value.recorded); })
-                    .and_then([&](const auto&) { return one.check_clocks(got->value.recorded); });
-              !good) {
-            plan->admission->on_join({errc::rejected, good.error().detail});
-            return own.take_result(fail(errc::rejected, good.error().detail));
-          }
-        join();
-      });
-}
-
-/// Shows a remark in the status of the node, until the result is destroyed.
-[[nodiscard]] inline std::shared_ptr<const void> remark_on_wait(const host_plan& plan) {
-  const auto* key = plan.admission.get();
-  const auto text = std::string{cause_text::host_waits}
-                    + ", because the cluster uses a version of mailboxes below 5: update all "
-                      "nodes, and run nodectl finish-update";
-  plan.warn(text);
-  plan.source.body->note_host(key, {text}, plan.terms.has_one_version);
-  return {key, [body = std::weak_ptr{plan.source.body},
-                both = plan.terms.has_one_version](const void* host) {
-            if (const auto node = body.lock())
-              node->note_host(host, {}, both);
-          }};
-}
-
-/// Calls `check_types` if the cluster has a version of `mailboxes` that this host serves.
-inline void check_cluster(const std::shared_ptr<const host_plan>& plan, interval deadline,
-                          const lease_link& own, const std::function<void()>& join) {
-  own.call<mailboxes>(host_protocol::version_probe(), deadline,
-                      [=](const expected<answered<host_protocol::take::reply>>& got) {
-                        if (got && host_protocol::is_hosted(got->value))
-                          return check_types(plan, deadline, own, join);
-                        plan->admission->on_join(got ? failure{} : got.error());
-                        if (!got)
+  own.call<mailboxes>(mail::read_layouts{}, deadline,
+                      [=](const expected<answered<mail::read_layouts::reply>>& got) {
+                        if (!got) {
+                          plan->admission->on_join(got.error());
                           return own.take_result(tl::unexpected{got.error()});
-                        plan->admission->wait([&] { return remark_on_wait(*plan); });
-                        own.take_result(fail(errc::busy, "the host waits for the switch"));
+                        }
+                        for (const auto& one : plan->terms.types)
+                          if (const auto good = one.check_initial(got->value.recorded)
+                                                    .and_then([&] { return one.check(got->value); })
+                                                    .and_then([&](const auto&) {
+                                                      return one.check_clocks(got->value);
+                                                    });
+                              !good) {
+                            plan->admission->on_join({errc::rejected, good.error().detail});
+                            return own.take_result(fail(errc::rejected, good.error().detail));
+                          }
+                        join();
                       });
 }
 
@@ -391,10 +347,8 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
   const auto take = [=](const expected<answered<fencing_token>>& result) {
     const auto got
         = result.map_error([&](const failure& why) { return with_remedy(why, plan->terms); });
-    if (joins) {
+    if (joins)
       admission->on_join(got ? failure{} : got.error());
-      admission->end_wait();
-    }
     own.take_result(
         got.map([](const auto& one) { return lease_reply{one.value, false, one.receipt.index}; }));
   };
@@ -413,12 +367,12 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
   if (waits)
     return own.refuse_call({errc::rejected, terms.obstacle});
   if (terms.joins == host_fitness::return_terms::now)
-    return check_cluster(plan, call.deadline, own, send);
+    return check_types(plan, call.deadline, own, send);
   // A passing error makes the host ask again within a second.
   own.call<mailboxes>(mail::get_usage{}, call.deadline,
                       [=](const expected<answered<mail::usage>>& got) {
                         if (got && got->value.hosts == 0)
-                          return check_cluster(plan, call.deadline, own, send);
+                          return check_types(plan, call.deadline, own, send);
                         own.take_result(fail(errc::busy, terms.obstacle));
                       });
 }

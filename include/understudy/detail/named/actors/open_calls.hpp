@@ -13,9 +13,7 @@
 #include <understudy/structures/mailboxes/kind.hpp>
 
 #include <cstdint>
-#include <functional>
 #include <list>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -33,8 +31,6 @@ public:
   struct patience {
     std::stop_token stop = {};
     interval limit = duration_max;
-    /// Takes the result of a request, even if that arrives after the wait. May be empty.
-    std::function<void(const expected<bytes>&)> on_result = {};
   };
 
   virtual ~call_port() = default;
@@ -110,19 +106,6 @@ public:
   void stop(std::uint64_t message) { source_of(message).request_stop(); }
 
   const std::weak_ptr<call_port> port; ///< expires with the host
-
-  struct request {
-    explicit request(std::uint64_t of_content) : digest{of_content} {}
-
-    const std::uint64_t digest;
-    std::mutex mutex; ///< protects `refusal`
-    call_result refusal;
-  };
-
-  /// The newest requests by their target and count. They outlast only the deferrals that a request
-  /// causes. Only the thread of the handler uses this field and the next.
-  std::map<std::pair<mail::address, std::uint32_t>, std::shared_ptr<request>> requests;
-  mail::message_number deferred; ///< the message of `requests`, between two such attempts
 
 private:
   [[nodiscard]] std::stop_source source_of(std::uint64_t message) {

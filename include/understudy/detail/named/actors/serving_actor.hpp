@@ -57,7 +57,7 @@ struct open_message {
   interval age{0};
   std::uint64_t tries = 0;
   bool is_on_trial = false; ///< until its handler has returned
-  bool has_journal = false; ///< the rules of version 6 of `mailboxes` hold
+  std::uint32_t format = 0; ///< as in `mail::timed_work`
   log_index read_at = {};   ///< as in `mail::timed_work`
   std::string mistake = {}; ///< the reason to set the message aside
   submissions submitted = {};
@@ -115,7 +115,7 @@ public:
   void change_timer(const std::string& function, mail::timer_change what);
 
   /// An earlier cancellation stays, because it lets the rhythm begin anew.
-  void set_periodic_timer(const mail::timer_change& what, interval period);
+  void set_periodic_timer(mail::timer_change what, interval period);
 
   void send(mail::letter what);
 
@@ -135,6 +135,7 @@ public:
 
   /// Discards the changes and the letters. After `retry_later`, a refusal or a crash is a deferral.
   void end_with(mail::ending how, const std::string& reason);
+  void end_with(mail::ending how, const failure& why);
 
   /// An error by which CAF reports a missing reply is not the handler's decision.
   void on_error(const caf::error& why);

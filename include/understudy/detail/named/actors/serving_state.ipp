@@ -4,7 +4,6 @@
 /// \file
 /// Begins the messages of a named actor, collects their effects, and reports their results.
 
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/serving_actor.hpp>
 
@@ -53,22 +52,19 @@ UNDERSTUDY_SEAM void serving_state::change_timer(const std::string& function,
   }
 }
 
-UNDERSTUDY_SEAM void serving_state::set_periodic_timer(const mail::timer_change& what,
-                                                       interval period) {
+UNDERSTUDY_SEAM void serving_state::set_periodic_timer(mail::timer_change what, interval period) {
   auto* all = effects_of("set_periodic_timer");
   if (!all)
     return;
-  if (period <= interval{0} && current.has_journal)
+  if (period <= interval{0})
     current.mistake = "the period of the timer '" + what.key + "' must be above 0";
-  std::erase_if(all->timers, [&](const auto& one) {
-    return one.key == what.key && (one.body || one.is_period() || !current.has_journal);
-  });
-  all->timers.push_back(what);
-  all->timers.push_back({what.key, {}, std::max(period, mail::period_min)});
+  std::erase_if(all->timers, [&](const auto& one) { return one.key == what.key && one.body; });
+  what.period = std::max(period, mail::period_min);
+  all->timers.push_back(std::move(what));
 }
 
 UNDERSTUDY_SEAM void serving_state::send(mail::letter what) {
-  if (current.has_journal && mail::lacks_name(what.to))
+  if (mail::lacks_name(what.to))
     decide(mail::ending::refused, mail::empty_name_text(what.to));
   if (auto* all = effects_of("send"))
     all->letters.push_back(std::move(what));
@@ -76,8 +72,8 @@ UNDERSTUDY_SEAM void serving_state::send(mail::letter what) {
 
 UNDERSTUDY_SEAM void serving_state::submit(expected<bytes> command, const std::type_info* lasting,
                                            bool must_be_met) {
-  if (must_be_met && current.has_journal)
-    command = command.map(understudy::detail::command_group::with_condition);
+  if (command)
+    command = understudy::detail::command_group::part{std::move(*command), must_be_met}.encode();
   if (effects_of("submit"))
     current.submitted.add(std::move(command), lasting);
 }
@@ -113,8 +109,8 @@ UNDERSTUDY_SEAM void serving_state::succeed(bytes reply) {
   if (!joined)
     return end_with(mail::ending::crashed, command_refusal(joined.error().detail));
   effects->command = std::move(*joined);
-  if (link->acts_outside)
-    effects->again.note_outside_effect();
+  if (auto& run = effects->again.run)
+    run->acts_outside = link->acts_outside;
   if (effects->erases)
     start(std::nullopt);
   else if (auto now = save(); now.data != stored_.data)
@@ -124,11 +120,19 @@ UNDERSTUDY_SEAM void serving_state::succeed(bytes reply) {
 }
 
 UNDERSTUDY_SEAM void serving_state::end_with(mail::ending how, const std::string& reason) {
+  end_with(how, public_failure(errc::rejected, reason));
+}
+
+UNDERSTUDY_SEAM void serving_state::end_with(mail::ending how, const failure& why) {
+  if (const auto end = std::exchange(current.decided, std::nullopt))
+    return end_with(end->how, end->reason);
   load(stored_);
-  const auto end = current.decided.value_or(decided_end{how, reason});
   auto again = effects->again;
-  again.is_deferral = again.is_deferral && end.how != mail::ending::too_large;
-  report({{effects->of, again.is_deferral ? mail::ending::crashed : end.how, bytes{end.reason}},
+  again.is_deferral = again.is_deferral && how != mail::ending::too_large;
+  if (again.is_deferral)
+    how = mail::ending::crashed;
+  report({how == mail::ending::refused ? mail::refusal_of(effects->of, why)
+                                       : mail::result{effects->of, how, bytes{why.detail}},
           {},
           again});
 }
@@ -142,8 +146,14 @@ UNDERSTUDY_SEAM void serving_state::on_error(const caf::error& why) {
       || why == caf::sec::unexpected_response;
   if (is_fault)
     return end_with(mail::ending::crashed, reason_of(why));
+  // The handler has chosen this error for its caller. Only its private part stays private.
+  const auto given = as_failure(why);
   end_with(mail::ending::refused,
-           understudy::detail::with_code(reason_of(why), as_failure(why).application_code));
+           understudy::detail::published({errc::rejected,
+                                          reason_of(why),
+                                          {},
+                                          understudy::detail::plain_code(given.application_code),
+                                          given.public_text}));
 }
 
 UNDERSTUDY_SEAM bool serving_state::note_reset(const expected<void>& done,
@@ -171,12 +181,11 @@ UNDERSTUDY_SEAM void serving_state::begin(const mail::timed_work& what, instant 
              what.age + (now - run_.began),
              what.failures + what.deferrals + 1,
              what.is_suspect,
-             what.format >= 6,
+             what.format,
              what.read_at};
   current.caller = what.caller;
   effects = mail::timed_result{{what.of}};
-  if (current.has_journal)
-    effects->again = mail::retry_terms::of_run(link->number.value);
+  effects->again = mail::retry_terms::of_run(link->number.value);
   link->type.store(type_in(*link->type_names, what), std::memory_order_relaxed);
   link->needs_keys.store(false, std::memory_order_relaxed);
   link->acts_outside.store(false, std::memory_order_relaxed);

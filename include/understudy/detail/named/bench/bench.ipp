@@ -97,8 +97,6 @@ public:
   expected<reply> call(member_route to, expected<request_body> what) override {
     settle();
     auto got = bench_target{log_, to}.run(std::move(what));
-    if (!got)
-      understudy::detail::take_code(got.error());
     return settle() ? reworded(std::move(got)) : tl::unexpected{log_.health().error()};
   }
 
@@ -243,8 +241,7 @@ private:
   /// Gives an error the text that the caller of a node gets.
   template <class T> [[nodiscard]] expected<T> reworded(expected<T> got) const {
     if (!got)
-      got.error().detail
-          = understudy::detail::in_service_terms(got.error().detail, log_.kind().common_from);
+      understudy::detail::use_service_terms(got.error(), log_.kind().common_from);
     return got;
   }
 

@@ -8,7 +8,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/settings.hpp>
-#include <understudy/detail/base/core/errors/passing_refusal.hpp>
+#include <understudy/detail/base/core/errors/caller_texts.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/cluster/replica/unused_fields.hpp>
 

@@ -76,7 +76,7 @@ private:
       reading_.reset();
     for (const auto& one : got.items) {
       next_.after = one.id;
-      if (is_second_death(cause_of(one.reason)) && reading_[mail::slot_of(one.to)])
+      if (one.has_ended_hosts && reading_[mail::slot_of(one.to)])
         warn(one.id, one.to, one.reason);
     }
   }

@@ -31,10 +31,7 @@ public:
     if (!calls_.is_free(now))
       return is_sure;
     if (introduced_on_ != in_.terms.origin.node)
-      announce(mail::introduce{in_.token, in_.terms.origin}, now,
-               [this, node = in_.terms.origin.node] { introduced_on_ = node; });
-    else if (in_.format == 5 && !is_enlisted_)
-      announce(mail::enlist{in_.token}, now, [this] { is_enlisted_ = true; });
+      introduce(now);
     else if (!is_sure && has_work)
       ask(now);
     return is_sure;
@@ -46,16 +43,17 @@ private:
     return terms.origin.node && !terms.origin.keeps_lease && terms.contact_limit > interval{0};
   }
 
-  void announce(const auto& what, instant sent, auto on_success) {
-    calls_.submit(what, in_.terms.lease,
-                  [this, sent, on_success](const expected<bool>& got, instant now) {
-                    if (got) {
-                      on_success();
-                      on_reply(*got, sent, now);
-                    } else if (contender::is_final(got.error().code)) {
-                      in_.calls.lose(); // a restore has returned to an older version
-                    }
-                  });
+  void introduce(instant sent) {
+    calls_.submit(
+        mail::introduce{in_.token, in_.terms.origin}, in_.terms.lease,
+        [this, sent, node = in_.terms.origin.node](const expected<bool>& got, instant now) {
+          if (got) {
+            introduced_on_ = node;
+            on_reply(*got, sent, now);
+          } else if (contender::is_final(got.error().code)) {
+            in_.calls.lose(); // a restore has returned to an older version
+          }
+        });
   }
 
   void ask(instant sent) {
@@ -84,7 +82,6 @@ private:
   instant until_ = instant::min();
   interval reply_time_{0}; ///< of the newest reply
   std::optional<member_id> introduced_on_;
-  bool is_enlisted_ = false; ///< only version 5 needs that
 };
 
 } // namespace understudy::structures::detail

@@ -73,10 +73,10 @@ private:
                  reads_at_ = got ? instant::max() : now + in_.terms.lease;
                  if (!got)
                    return;
-                 in_.census = kind_census::in(got->recorded);
+                 in_.census = got->census;
                  look_for_orphans(now);
                  if (phase_ == phase::agreed)
-                   compare(got->recorded);
+                   compare(*got);
                });
   }
 
@@ -95,15 +95,16 @@ private:
 
   /// Another host may have recorded a layout since the check before this lease. A proposal
   /// replaces all kinds, so it repeats the recorded types of each kind that has not grown.
-  void compare(const mail::layouts_by_kind& recorded) {
+  void compare(const mail::read_layouts::reply& got) {
+    const auto& recorded = got.recorded;
     phase_ = phase::compared;
     for (const auto& one : in_.terms.types) {
-      const auto doubt = one.check(recorded);
+      const auto doubt = one.check(got);
       if (!doubt || !one.check_initial(recorded))
         return in_.calls.lose();
       if (!doubt->empty())
         in_.driver.warn(*doubt);
-      if (const auto clocks = one.check_clocks(recorded).value_or(""); !clocks.empty())
+      if (const auto clocks = one.check_clocks(got).value_or(""); !clocks.empty())
         in_.driver.warn(clocks);
       if (one.since <= version_ && version_ < in_.terms.version)
         for (const auto& line : one.types.marked_keys(version_))

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace understudy::structures::detail {
@@ -73,6 +74,10 @@ struct failure_policy {
 
   /// Prepares the result of an actor for `mailboxes`.
   void complete(mail::timed_result& what, const mail::timed_work& of) const {
+    if (!what.reason.empty() && (of.format < mail::reasons_since || retries(what, of))) {
+      const auto why = wire::decode_reason(errc::rejected, std::exchange(what.reason, {}));
+      what.reply = bytes{understudy::detail::old_texts::write(why)};
+    }
     if (what.how != mail::ending::handled)
       what.reply = bytes{understudy::detail::cut_text(what.reply.text(), mail::reason_bytes_max)};
     if (retries(what, of))

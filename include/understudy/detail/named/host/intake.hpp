@@ -74,6 +74,13 @@ private:
     return lane.queues[waiting].size() + lane.queues[suspect].size();
   }
 
+  [[nodiscard]] host_protocol::take take_after(mail::take::position seen,
+                                               std::uint64_t count) const {
+    auto what = host_protocol::take_from(in_.token, seen, count);
+    what.knows_fields = in_.format >= mail::reasons_since;
+    return what;
+  }
+
   /// Moves the marks of a reply from its lists into their messages.
   static void mark_work(work_reply& got) {
     const auto mark = [&](std::vector<mail::turn_number>& turns, bool mail::timed_work::* flag) {
@@ -86,7 +93,6 @@ private:
     };
     mark(got.reloads, &mail::timed_work::is_replaced);
     mark(got.lone_trials, &mail::timed_work::is_lone_trial);
-    got.replaced_through &= ~work_reply::more_follows;
     const auto add_caller = [&](mail::timed_work& to) {
       if (const auto found = got.callers.find(to.of.turn); found != got.callers.end())
         to.caller = found->second;
@@ -103,7 +109,7 @@ private:
   // -- the first reader ---------------------------------------------------------------------------
 
   void read_newest() {
-    auto what = host_protocol::take_from(in_.token, seen_, newest_page);
+    auto what = take_after(seen_, newest_page);
     what.replaced_through = replaced_through_;
     newest_.poll<host_protocol::take>(
         encode_query<mailboxes>(what), [this](expected<work_reply> got, log_index, instant time) {
@@ -210,8 +216,8 @@ private:
       return;
     auto& lane = **found;
     std::rotate(found, found + 1, gaps_.end());
-    skipped_.ask(host_protocol::take_from(in_.token, {seen_.placement, lane.skipped->after}),
-                 in_.known, in_.terms.lease,
+    skipped_.ask(take_after({seen_.placement, lane.skipped->after}, mail::batch_max), in_.known,
+                 in_.terms.lease,
                  [this, &lane, placement = seen_.placement,
                   through = lane.skipped->through](expected<work_reply> got, instant time) {
                    if (got && !got->slots.empty())

@@ -356,11 +356,10 @@ private:
     lacks_threads_ = lacks_threads_ || (!began && one->is_new && progress_at_ + limit <= now);
     const auto awaited = one->actor->awaited();
     // The target has its own limit, and `mailboxes` finds the names that wait for each other.
-    const bool is_waiting = !awaited.empty() && one->current->work.format >= 6;
     discard(one,
             "it has exceeded handle_limit"
                 + (awaited.empty() ? "" : " while it waited for " + awaited),
-            now, is_waiting ? mail::retry_terms::cut_short() : mail::retry_terms{});
+            now, awaited.empty() ? mail::retry_terms{} : mail::retry_terms::cut_short());
   }
 
   host_context& in_;

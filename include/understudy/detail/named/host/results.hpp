@@ -100,8 +100,9 @@ private:
     for (const auto one : sent.names) {
       for (const auto& own : one->attempt.ended)
         all.results.push_back({own.result});
-      if (one->actor && one->current->lane->policy->runs_ahead)
-        all.results.back().again.claim_followers(followers_for(*one));
+      if (auto& run = all.results.back().again.run;
+          run && one->actor && one->current->lane->policy->runs_ahead)
+        run->followers = followers_for(*one);
     }
     auto& calls = sent.is_lone ? singles_ : batches_;
     calls.submit(all, in_.terms.lease,
@@ -124,8 +125,8 @@ private:
       UNDERSTUDY_ASSERT(one->in == finishing, "only its reply moves a name of a batch");
       const auto count = one->attempt.ended.size();
       const auto first = std::exchange(next, next + count);
-      if (const auto& reason = got.refusals.at(first)) {
-        fail_command(one, {errc::rejected, *reason}, now);
+      if (const auto why = got.refusal_at(first)) {
+        fail_command(one, *why, now);
         continue;
       }
       for (std::size_t i = 0; i < count; ++i)
@@ -158,13 +159,18 @@ private:
   }
 
   /// Replaces the results of an attempt whose first command is refused.
-  void fail_command(name_place one, const failure& why, instant now) {
+  void fail_command(name_place one, failure why, instant now) {
     life_.drop_results(*one, 1, now);
     const auto [own, began, ended] = std::exchange(one->attempt.ended, {}).at(0);
     const auto first = in_.terms.has_one_version ? std::max(in_.terms.common_from, 1U) : 0;
-    const auto reason = command_refusal(understudy::detail::in_service_terms(why.detail, first));
-    if (cause_of(why.detail) == cause::unmet_condition)
-      life_.conclude(one, {{own.of, mail::ending::refused, bytes{why.detail}}, {}, own.again}, now);
+    understudy::detail::use_service_terms(why, first);
+    const auto reason = command_refusal(
+        why.application_code.empty() ? why.detail : why.detail + " (" + why.application_code + ')');
+    if (why.cause == cause::unmet_condition)
+      life_.conclude(
+          one,
+          {mail::refusal_of(own.of, public_failure(errc::rejected, why.detail)), {}, own.again},
+          now);
     else if (lacks_version(why, own.command, in_.terms))
       life_.defer(one, reason, now);
     else

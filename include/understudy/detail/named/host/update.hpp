@@ -26,7 +26,7 @@ namespace understudy::structures::detail {
   if (why.code == errc::version_not_in_use)
     return std::ranges::all_of(understudy::detail::command_group::split(submitted),
                                [&](const bytes& one) { return own.check && own.check(one); });
-  const auto is = cause_of(why.detail);
+  const auto is = why.cause;
   return is == cause::needs_switch || is == cause::needs_kinds || is == cause::old_host_runs;
 }
 

@@ -29,9 +29,10 @@ public:
     batch_space space;
     for (auto i = answers_.upper_bound({q.caller, q.seen});
          i != answers_.end() && i->first.first == q.caller && !space.is_full(); ++i) {
-      found.answers.push_back(i->second);
+      const auto& one = found.answers.emplace_back(
+          answer::to(i->second.request, i->second.end().for_any_reader()));
       found.seen = i->first.second;
-      space.add(i->second.body.size());
+      space.add(size_of(one));
     }
     found.has_more = space.is_full();
     return found;
@@ -50,22 +51,22 @@ public:
   void add(holder_id caller, answer added, const applied_at& at) {
     if (!callers_.contains(caller))
       return;
-    bytes_ += added.body.size();
+    bytes_ += size_of(added);
     answers_.insert_or_assign({caller, numbers_.draw(at)}, std::move(added));
   }
 
   void drop_seen(holder_id caller, std::uint64_t seen) {
     for (auto i = std::as_const(answers_).lower_bound({caller, 0});
          i != answers_.cend() && i->first <= std::pair{caller, seen}; i = answers_.erase(i))
-      bytes_ -= i->second.body.size();
+      bytes_ -= size_of(i->second);
   }
 
   /// Deletes the bodies of the answers up to a number. Returns the number of the newest answer.
   std::uint64_t drop_replies(std::uint64_t through) {
     for (auto i = answers_.begin(); through > 0 && i != answers_.end(); ++i)
       if (i->first.second <= through) {
-        bytes_ -= i->second.body.size();
-        drop_reply(i->second.error, i->second.body);
+        bytes_ -= size_of(i->second);
+        i->second = answer::to(i->second.request, i->second.end().dropped());
       }
     return numbers_.last();
   }
@@ -88,10 +89,14 @@ public:
     for (const auto& [caller, deadline] : std::as_const(callers_))
       deadlines_.move(caller, std::nullopt, deadline);
     for (const auto& [key, one] : std::as_const(answers_))
-      bytes_ += one.body.size();
+      bytes_ += size_of(one);
   }
 
 private:
+  [[nodiscard]] static std::uint64_t size_of(const answer& one) {
+    return one.body.size() + one.reason.size();
+  }
+
   detail::rising_numbers numbers_;
   cow_map<holder_id, log_time> callers_;
   cow_map<std::pair<holder_id, std::uint64_t>, answer> answers_;

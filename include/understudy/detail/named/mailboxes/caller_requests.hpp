@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -36,15 +37,24 @@ struct send_keyed {
   template <class Archive> void serialize(Archive& archive) { archive(batch, keys); }
 };
 
-/// The handler that sends a request. Its repetitions have the same target and count.
+/// The handler that sends a request, or the caller that sends a message.
+/// The repetitions of a request have the same target and count.
 struct asker {
   attempt of = {};         ///< without a token: the request does not come from a handler
   std::uint32_t count = 0; ///< of the attempt's earlier requests to this target
+  std::optional<std::string> caller = {}; ///< from version 6 on: see `named::caller`
 
-  /// From version 6 on, an asker with this token is no handler, and its name is that of a caller.
-  /// Earlier versions refuse its message, because no attempt has that token.
-  static constexpr fencing_token of_caller{UINT64_MAX};
-  template <class Archive> void serialize(Archive& archive) { archive(of, count); }
+  /// Version 6 has stored a caller as the name of an attempt with a token that no slot has.
+  template <class Archive> void serialize(Archive& archive) {
+    constexpr fencing_token of_caller{UINT64_MAX};
+    if (attempt named{caller.value_or(""), of_caller}; caller && !Archive::is_loading::value)
+      archive(named, count);
+    else
+      archive(of, count);
+    if constexpr (Archive::is_loading::value)
+      if (of.token == of_caller)
+        caller = of.name;
+  }
 };
 
 /// A `send_keyed` with the requests of handlers. Such a request is accepted only while its attempt

@@ -6,11 +6,15 @@
 
 #include <understudy/core/machine_version.hpp>
 #include <understudy/detail/base/core/members/member_silent.hpp>
+#include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/base/core/text/hex.hpp>
+#include <understudy/detail/base/core/versions/protocol_fields.hpp>
+#include <understudy/detail/named/mailboxes/old/replies.hpp>
 #include <understudy/detail/structures/combined/command_group.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -59,32 +63,15 @@ struct timed_work : work {
   }
 };
 
-/// A `take` that also returns the contested slots, whose previous host has ended before its lease.
-struct take_timed : take {
-  static constexpr structure_version since{2};
-  static constexpr bool idle_ticks = false;
-  struct reply {
-    std::vector<share> slots = {};
-    std::vector<timed_work> first = {};
-    position seen = {};
-    bool has_more = false;
-    std::uint32_t version = 1;                 ///< of the kinds
-    std::uint32_t format = 1;                  ///< the version of `mailboxes` that is in use
-    std::vector<std::uint16_t> contested = {}; ///< positions in `slots`
-    template <class Archive> void serialize(Archive& archive) {
-      archive(slots, first, seen, has_more, version, format, contested);
-    }
-  };
-};
-
 struct full_work : timed_work {
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<timed_work&>(*this), salt, is_pressed);
   }
 };
 
-/// A `take_timed` that also returns the salts, and the messages behind which a caller waits. It
-/// stops before a message whose salt is not drawn yet.
+/// A `take` that also returns the salts, the messages behind which a caller waits, and the
+/// contested slots, whose previous host has ended before its lease. It stops before a message whose
+/// salt is not drawn yet.
 struct take_full : take {
   static constexpr structure_version since{4};
   static constexpr bool idle_ticks = false;
@@ -93,11 +80,11 @@ struct take_full : take {
     std::vector<full_work> first = {};
     position seen = {};
     bool has_more = false;
-    std::uint32_t version = 1;
-    std::uint32_t format = 1;
-    std::vector<std::uint16_t> contested = {};
-    std::vector<full_work> pressed = {}; ///< before `take::seen`, and pressed since then
-    std::uint64_t other_hosts = 0;       ///< that take slots
+    std::uint32_t version = 1;                 ///< of the kinds
+    std::uint32_t format = 1;                  ///< the version of `mailboxes` that is in use
+    std::vector<std::uint16_t> contested = {}; ///< positions in `slots`
+    std::vector<full_work> pressed = {};       ///< before `take::seen`, and pressed since then
+    std::uint64_t other_hosts = 0;             ///< that take slots
     template <class Archive> void serialize(Archive& archive) {
       archive(slots, first, seen, has_more, version, format, contested, pressed, other_hosts);
     }
@@ -111,7 +98,7 @@ struct take_full : take {
   }
 };
 
-/// A `take_full` with all that a host needs for the rules of version 5.
+/// A `take_full` with all further facts that a host needs. Hosts send only this query.
 struct take_guarded : take_full {
   static constexpr structure_version since{5};
   struct reply : take_full::reply {
@@ -130,22 +117,22 @@ struct take_guarded : take_full {
     std::map<turn_number, std::string> callers = {};
     std::map<turn_number, std::vector<full_work>> followers = {}; ///< only of `first`
 
-    /// Marks `replaced_through` if the fields of version 6 follow.
-    static constexpr std::uint64_t more_follows = std::uint64_t{1} << 63;
     template <class Archive> void serialize(Archive& archive) {
       archive(static_cast<take_full::reply&>(*this), doubted, pauses, reloads, lone_trials,
               replaced, replaced_through, state_bytes_max, has_ended);
-      if (replaced_through & more_follows)
-        archive(callers, followers);
+      if (!detail::old_replies::serialize_work(archive, *this))
+        understudy::detail::added_in_protocol<13>(archive, callers, followers);
     }
   };
   std::uint64_t replaced_through = UINT64_MAX; ///< a new host skips all earlier replacements
+  bool knows_fields = false; ///< the host reads the fields of protocol version 13 in the reply
 
   [[nodiscard]] bool lacks_news(const reply& got) const {
     return take_full::lacks_news(got) && got.replaced.empty();
   }
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<take&>(*this), replaced_through);
+    understudy::detail::added_in_protocol<13>(archive, knows_fields);
   }
 };
 
@@ -167,55 +154,97 @@ struct timer_change {
   std::string key = {};
   std::optional<payload> body = {};
   interval delay{0};
+  interval period{0}; ///< of the new timer, from version 5 on. 0: it rings once
 
-  /// From version 5 on, a delay without a body is the period of the timer in the previous change.
-  [[nodiscard]] bool is_period() const { return !body && delay > interval{0}; }
+  /// A period is stored as a further change of that key, with the period as its delay.
+  [[nodiscard]] static std::vector<timer_change> stored(const std::vector<timer_change>& all) {
+    std::vector<timer_change> list;
+    for (const auto& one : all) {
+      list.push_back({one.key, one.body, one.delay});
+      if (one.period > interval{0})
+        list.push_back({one.key, {}, one.period});
+    }
+    return list;
+  }
+
+  /// Reverses `stored`.
+  [[nodiscard]] static std::vector<timer_change> from_stored(std::vector<timer_change> list) {
+    std::vector<timer_change> all;
+    for (auto& one : list)
+      if (auto* set = all.empty() ? nullptr : &all.back();
+          set && set->body && set->period == interval{0} && set->key == one.key && !one.body
+          && one.delay > interval{0})
+        set->period = one.delay;
+      else
+        all.push_back(std::move(one));
+    return all;
+  }
+
   template <class Archive> void serialize(Archive& archive) { archive(key, body, delay); }
 };
 
-/// The next attempt after `ending::crashed`. From version 6 on, a reply or a refusal describes its
-/// run here.
+/// One run of a handler, from version 6 on. A host can run one attempt again.
+struct run_terms {
+  static constexpr std::uint32_t numbers = std::uint32_t{1} << 21;
+
+  std::uint32_t number = 0; ///< below `numbers`, and different in the next run of the attempt
+  /// Claims up to 511 messages behind the first one, which may run ahead until the next result.
+  std::uint32_t followers = 0;
+  bool acts_outside = false; ///< the handler may have had an effect in another service
+
+  [[nodiscard]] static run_terms of(std::uint64_t count) {
+    return {static_cast<std::uint32_t>(count % numbers)};
+  }
+};
+
+/// The next attempt after `ending::crashed`, or the run that has led to a reply or a refusal.
 struct retry_terms {
   interval pause{0};
   std::uint32_t attempts = attempts_max; ///< the message is set aside after so many failures
   bool is_deferral = false;              ///< the handler has asked for it, so no attempt counts
-
-  static constexpr std::uint32_t run_mark = std::uint32_t{1} << 31;
-  static constexpr std::uint32_t outside_mark = std::uint32_t{1} << 30;
-  static constexpr std::uint32_t follower_unit = std::uint32_t{1} << 21;
+  std::optional<run_terms> run = {};     ///< in place of `attempts`
 
   /// Returns a deferral for which the host has kept the handler from its end. It has no `attempts`.
   [[nodiscard]] static retry_terms cut_short(interval pause = {}) { return {pause, 0, true}; }
   [[nodiscard]] bool is_cut_short() const { return is_deferral && attempts == 0; }
 
-  /// A host can run one attempt again. `number` then rises.
-  [[nodiscard]] static retry_terms of_run(std::uint64_t number) {
-    return {.attempts = run_mark | static_cast<std::uint32_t>(number % follower_unit)};
-  }
-  [[nodiscard]] std::uint32_t run() const {
-    return attempts & run_mark ? attempts % follower_unit : 0;
+  [[nodiscard]] static retry_terms of_run(std::uint64_t count) {
+    return {.run = run_terms::of(count)};
   }
 
-  /// Claims up to 511 messages behind the first one, which may run ahead until the next result.
-  void claim_followers(std::uint32_t count) {
-    if (attempts & run_mark)
-      attempts = attempts - followers() * follower_unit + count * follower_unit;
-  }
-  [[nodiscard]] std::uint32_t followers() const {
-    return attempts & run_mark ? attempts % outside_mark / follower_unit : 0;
-  }
-
-  /// Records that the handler may have had an effect in another service.
-  void note_outside_effect() { attempts |= attempts & run_mark ? outside_mark : 0; }
-  /// An older host does not tell.
-  [[nodiscard]] bool acts_outside() const {
-    return !(attempts & run_mark) || attempts & outside_mark;
-  }
-
+  /// Version 6 has stored a run in the bits of `attempts`.
   template <class Archive> void serialize(Archive& archive) {
-    archive(pause, attempts, is_deferral);
+    constexpr std::uint32_t run_mark = std::uint32_t{1} << 31;
+    constexpr std::uint32_t outside_mark = std::uint32_t{1} << 30;
+    if constexpr (Archive::is_loading::value) {
+      archive(pause, attempts, is_deferral);
+      if (attempts & run_mark)
+        run = {attempts % run_terms::numbers, attempts % outside_mark / run_terms::numbers,
+               (attempts & outside_mark) != 0};
+    } else if (run) {
+      const std::uint32_t bits = run_mark | (run->acts_outside ? outside_mark : 0)
+                                 | (run->followers * run_terms::numbers) | run->number;
+      archive(pause, bits, is_deferral);
+    } else {
+      archive(pause, attempts, is_deferral);
+    }
   }
 };
+
+/// Shortens both texts of a failure to `reason_bytes_max`.
+[[nodiscard]] inline failure with_cut_texts(failure why) {
+  for (auto* text : {&why.detail, &why.public_text})
+    *text = understudy::detail::cut_text(*text, reason_bytes_max);
+  return why;
+}
+
+/// Returns the result that refuses a message. `reply` has the text for the log and the history.
+[[nodiscard]] inline result refusal_of(attempt of, const failure& why) {
+  return {.of = std::move(of),
+          .how = ending::refused,
+          .reply = bytes{why.detail},
+          .reason = wire::encode_reason(with_cut_texts(why))};
+}
 
 struct timed_result : result {
   std::vector<timer_change> timers = {}; ///< apply in their order, and after `erases`
@@ -233,17 +262,16 @@ struct timed_result : result {
     return size() + timer_bytes() + command.size();
   }
   template <class Archive> void serialize(Archive& archive) {
-    archive(static_cast<result&>(*this), timers, again);
+    const auto repeats = [](const timer_change& one) { return one.period > interval{0}; };
+    if constexpr (Archive::is_loading::value) {
+      archive(static_cast<result&>(*this), timers, again);
+      timers = timer_change::from_stored(std::move(timers));
+    } else if (std::ranges::any_of(timers, repeats)) {
+      archive(static_cast<result&>(*this), timer_change::stored(timers), again);
+    } else {
+      archive(static_cast<result&>(*this), timers, again);
+    }
   }
-};
-
-/// A `finish` with timers and pauses.
-struct finish_timed {
-  static constexpr structure_version since{2};
-  using reply = finish::reply;
-  std::vector<timed_result> results = {};
-
-  template <class Archive> void serialize(Archive& archive) { archive(results); }
 };
 
 struct submitting_result : timed_result {
@@ -252,16 +280,33 @@ struct submitting_result : timed_result {
   }
 };
 
-/// A `finish_timed` whose results can have commands. Each command is applied after its result is
-/// validated, and before that is stored. From version 4 on, it can be a `command_group`.
+/// Each result consumes its message, stores the state and the answer, and sends the letters. With
+/// any other verdict than `done`, it does none of that.
+///
+/// The command of a result is applied after that result is validated, and before it is stored.
+/// From version 4 on, it can be a `command_group`.
 struct finish_submitting {
   static constexpr structure_version since{3};
-  struct reply : finish::reply {
-    /// For each result, the reason for which its command was refused. The verdict is then
-    /// `outdated`, but the attempt stays open until its host reports the failure. So the state
-    /// never depends on the wording of a reason.
+  struct reply {
+    std::vector<verdict> verdicts = {};
+    /// For each result, the old text of the reason for which its command was refused. The verdict
+    /// is then `outdated`, but the attempt stays open until its host reports the failure. So the
+    /// state never depends on the wording of a reason.
     std::vector<std::optional<std::string>> refusals = {};
-    template <class Archive> void serialize(Archive& archive) { archive(verdicts, refusals); }
+    std::map<std::uint64_t, bytes> reasons = {}; ///< of `refusals`, by position, from version 7 on
+
+    /// Returns the error of the command of the result at `position`, if it was refused.
+    [[nodiscard]] std::optional<failure> refusal_at(std::size_t position) const {
+      if (const auto found = reasons.find(position); found != reasons.end())
+        return wire::decode_reason(errc::rejected, found->second);
+      return refusals.at(position).transform([](const std::string& text) {
+        return understudy::detail::old_texts::read_result(errc::rejected, text);
+      });
+    }
+    template <class Archive> void serialize(Archive& archive) {
+      archive(verdicts, refusals);
+      understudy::detail::added_in_protocol<13>(archive, reasons);
+    }
   };
   std::vector<submitting_result> results = {};
 
@@ -289,7 +334,7 @@ struct host_origin {
   }
 };
 
-/// Records the process of a host, which reads its work with `take_timed` from now on. Ends the
+/// Records the process of a host, which reads its work with `take_guarded` from now on. Ends the
 /// hosts of earlier starts of its node, and all hosts on nodes from before a restore.
 struct introduce {
   static constexpr structure_version since{2};
@@ -353,15 +398,6 @@ struct report_end_timed {
     return {report_end::of(what), what.reached.value_or(log_time{interval::max()})};
   }
   template <class Archive> void serialize(Archive& archive) { archive(report, reached); }
-};
-
-/// Records that a host follows the rules of version 5. From version 6 on, `introduce` does that
-/// too.
-struct enlist {
-  static constexpr structure_version since{5};
-  using reply = bool; ///< false: the lease has ended
-  fencing_token host = {};
-  template <class Archive> void serialize(Archive& archive) { archive(host); }
 };
 
 /// Ends the hosts of a node from which the leader receives nothing. Their slots are doubted until

@@ -159,7 +159,7 @@ inline std::vector<mail::attempt> judge_trials(mail_store& in, holder_id host,
     trials.clear();
   for (const auto& one : trials) {
     const bool is_newest = &one == &trials.back();
-    std::string why{cause_text::two_deaths};
+    std::string why{"two hosts have died with it"};
     if (!is_newest)
       why += ", probably because of " + label_of(trials.back());
     const bool is_blamed = in.format >= 6 ? ran_alone : is_newest;

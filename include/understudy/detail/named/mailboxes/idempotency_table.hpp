@@ -33,10 +33,10 @@ public:
     std::uint64_t digest = 0;             ///< of the message
     std::vector<repetition> waiting = {}; ///< oldest first
     std::optional<log_time> ended = {};
-    errc error = errc::none;
-    bytes reply = {}; ///< or the text of the error
+    mail::outcome end = {};
     template <class Archive> void serialize(Archive& archive) {
-      archive(id, digest, waiting, ended, error, reply);
+      archive(id, digest, waiting, ended, end.error, end.body);
+      understudy::detail::added_in_protocol<13>(archive, end.reason);
     }
   };
 
@@ -96,15 +96,14 @@ public:
   }
 
   /// Stores the outcome of a message if it has a key. Call `take_waiting` first.
-  void end(mail::message_number id, errc error, const bytes& reply, log_time now) {
+  void end(mail::message_number id, const mail::outcome& how, log_time now) {
     const auto* which = open_.find_value(id);
     if (!which)
       return;
     auto& one = records_.at(*which);
     one.ended = now;
-    one.error = error;
-    one.reply = reply;
-    bytes_ += reply.size();
+    one.end = how;
+    bytes_ += how.size();
     ends_.move(*which, std::nullopt, now);
     open_.erase(id);
   }
@@ -132,9 +131,9 @@ public:
     for (auto next = all.lower_bound({last, {}}); next != all.end(); last = (next++)->first) {
       if (++count > 8 * mail::batch_max && next->first > last)
         return static_cast<std::uint64_t>(next->first.since_founding.count());
-      if (const auto size = find(next->second)->reply.size(); size > 0) {
-        mail::drop_reply(records_.at(next->second).error, records_.at(next->second).reply);
-        bytes_ -= size;
+      if (const auto end = find(next->second)->end; end.size() > 0) {
+        records_.at(next->second).end = end.dropped();
+        bytes_ -= end.size();
       }
     }
     return 0;
@@ -164,7 +163,7 @@ private:
   static constexpr std::uint64_t repetition_bytes = 32;
 
   [[nodiscard]] static std::uint64_t size_of(const key& which, const record& one) {
-    return size_of(which) + one.reply.size() + repetition_bytes * one.waiting.size();
+    return size_of(which) + one.end.size() + repetition_bytes * one.waiting.size();
   }
 
   void count(const key& which, const record& added) {

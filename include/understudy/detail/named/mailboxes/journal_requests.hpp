@@ -17,24 +17,36 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace understudy::structures::mail {
 
 // -- handlers -------------------------------------------------------------------------------------
 
-/// The result of a handler's query.
+/// The result of a handler's query, with the fields of its `outcome`.
 struct observation {
   static constexpr char mark = '?'; ///< begins each key
 
   std::string key = {}; ///< equal in all attempts
   errc error = errc::none;
-  bytes body = {}; ///< or the text of the error
-  template <class Archive> void serialize(Archive& archive) { archive(key, error, body); }
+  bytes body = {};
+  bytes reason = {};
+
+  [[nodiscard]] static observation of(std::string key, outcome end) {
+    return {std::move(key), end.error, std::move(end.body), std::move(end.reason)};
+  }
+  [[nodiscard]] outcome end() const { return {error, body, reason}; }
+  [[nodiscard]] std::uint64_t size() const { return key.size() + end().size(); }
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(key, error, body);
+    understudy::detail::added_in_protocol<13>(archive, reason);
+  }
 };
 
 struct request_terms {
-  std::uint32_t run = 0; ///< as in `retry_terms::of_run`
+  std::uint32_t run = 0; ///< as in `run_terms`
   bool may_stay = false;
   interval limit = duration_max;
   std::vector<observation> seen = {}; ///< since the attempt's previous request
@@ -42,7 +54,7 @@ struct request_terms {
   [[nodiscard]] std::uint64_t size() const {
     std::uint64_t sum = 0;
     for (const auto& one : seen)
-      sum += one.key.size() + one.body.size();
+      sum += one.size();
     return sum;
   }
   template <class Archive> void serialize(Archive& archive) { archive(run, may_stay, limit, seen); }

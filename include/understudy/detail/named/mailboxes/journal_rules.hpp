@@ -27,7 +27,7 @@ namespace understudy::structures::detail {
 objection_to(mail_store& in, const mail::timed_result& r, const applied_at& at) {
   if (in.journal.all().empty())
     return std::nullopt;
-  const handler_run own{r.of.turn, r.of.token, r.again.run()};
+  const handler_run own{r.of.turn, r.of.token, r.again.run.value_or(mail::run_terms{}).number};
   const auto id = in.messages.first().at(r.of.turn).id;
   in.withdraw_requests(id, at);
   const auto binding = in.journal.of(id, &journal_step::binds);
@@ -43,11 +43,12 @@ objection_to(mail_store& in, const mail::timed_result& r, const applied_at& at) 
          + in.cut_reason(r.reply.text());
 }
 
-/// Returns what a result that commits means for a handler that has asked for it.
+/// Returns what a result that commits means for a handler that has asked for it. A result without
+/// a run may have had any effect.
 [[nodiscard]] inline request_effect effect_of(const mail_store& in, const mail::timed_result& r,
                                               mail::message_number id) {
   if (r.state || r.erases || !r.letters.empty() || !r.timers.empty() || !r.command.empty()
-      || r.again.acts_outside() || in.is_bound(id))
+      || !r.again.run || r.again.run->acts_outside || in.is_bound(id))
     return request_effect::lasting;
   return in.journal.of(id, &journal_step::counts).empty() ? request_effect::none
                                                           : request_effect::tolerated;
@@ -85,7 +86,7 @@ find_observation(const mail_store& in, const mail::read_observation& q) {
   mail::read_observation::reply got{.has_any = first != in.journal.all().end()
                                                && first->first.first == asking};
   if (const auto* one = in.inner_keys.find({asking, q.key}))
-    got.found = {q.key, one->error, one->reply};
+    got.found = mail::observation::of(q.key, one->end.for_any_reader());
   return got;
 }
 
@@ -135,8 +136,10 @@ inline void abandon(mail_store& in, const mail::stored_message& erased, bool may
   in.withdraw_requests(erased.id, at);
   told.add(erased.id, &journal_step::binds);
   if (in.format >= 6)
-    in.end_request(erased.id, may_have_begun ? errc::outcome_unknown : errc::rejected,
-                   bytes{"an operator has erased message " + std::to_string(erased.id.value)},
+    in.end_request(erased.id,
+                   in.outcome_of(public_failure(
+                       may_have_begun ? errc::outcome_unknown : errc::rejected,
+                       "an operator has erased message " + std::to_string(erased.id.value))),
                    may_have_begun ? request_effect::lasting : request_effect::none, at);
   in.forget(erased.id);
 }

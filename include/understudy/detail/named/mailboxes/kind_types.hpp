@@ -8,7 +8,6 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
-#include <understudy/detail/named/mailboxes/kind_census.hpp>
 #include <understudy/detail/named/mailboxes/layout_table.hpp>
 #include <understudy/wire/versioned.hpp>
 
@@ -78,13 +77,14 @@ struct kind_types {
   }
 
   /// Works like `build_types::check_clocks`. A sender's record counts as none.
-  [[nodiscard]] expected<std::string> check_clocks(const mail::layouts_by_kind& recorded) const {
+  [[nodiscard]] expected<std::string> check_clocks(const mail::read_layouts::reply& got) const {
+    const auto& recorded = got.recorded;
     const understudy::detail::recorded_layout nothing;
     const auto found = recorded.find(name);
     const bool has_record = found != recorded.end() && !layout_table::is_provisional(found->second);
-    return types.check_clocks(has_record                                     ? &found->second
-                              : kind_census::in(recorded).of(name).is_stored ? nullptr
-                                                                             : &nothing);
+    return types.check_clocks(has_record                      ? &found->second
+                              : got.census.of(name).is_stored ? nullptr
+                                                              : &nothing);
   }
 
   /// Returns the `layout_draft` of this kind in `version`, for a member of `machine`.
@@ -101,13 +101,13 @@ struct kind_types {
   }
 
   /// Works like `build_types::check`.
-  [[nodiscard]] expected<std::string> check(const mail::layouts_by_kind& recorded) const {
-    const auto found = recorded.find(name);
-    if (found == recorded.end())
+  [[nodiscard]] expected<std::string> check(const mail::read_layouts::reply& got) const {
+    const auto found = got.recorded.find(name);
+    if (found == got.recorded.end())
       return {};
     auto stored = found->second;
     if (layout_table::is_provisional(stored)) { // an older sender may have left a later version
-      stored.version = std::min(stored.version, kind_census::in(recorded).version);
+      stored.version = std::min(stored.version, got.census.version);
       if (stored.version < since)
         return {};
     }
@@ -118,11 +118,11 @@ struct kind_types {
   }
 
   /// Fails if this build would misread what hosts have stored. A provisional record may be wrong.
-  [[nodiscard]] expected<void> check_stored(const mail::layouts_by_kind& recorded) const {
-    if (const auto found = recorded.find(name);
-        found != recorded.end() && layout_table::is_provisional(found->second))
+  [[nodiscard]] expected<void> check_stored(const mail::read_layouts::reply& got) const {
+    if (const auto found = got.recorded.find(name);
+        found != got.recorded.end() && layout_table::is_provisional(found->second))
       return {};
-    return check(recorded).map([](const auto&) {});
+    return check(got).map([](const auto&) {});
   }
 };
 

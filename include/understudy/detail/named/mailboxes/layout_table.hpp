@@ -8,7 +8,10 @@
 /// layout, which has only the messages. The hosts check it, and then replace it.
 
 #include <understudy/core/machine_version.hpp>
+#include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/base/core/versions/recorded_layout.hpp>
+#include <understudy/detail/named/mailboxes/kind_census.hpp>
+#include <understudy/detail/named/mailboxes/old/replies.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <cstddef>
@@ -27,7 +30,15 @@ struct read_layouts {
   struct reply {
     layouts_by_kind recorded = {};
     bool can_record = false; ///< version 4 is in use
-    template <class Archive> void serialize(Archive& archive) { archive(recorded, can_record); }
+    detail::kind_census census = {};
+
+    friend bool operator==(const reply&, const reply&) = default;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(recorded, can_record);
+      understudy::detail::added_in_protocol<13>(archive, census);
+      if constexpr (Archive::is_loading::value)
+        detail::old_replies::take_census_row(*this);
+    }
   };
   template <class Archive> void serialize(Archive&) {}
 };

@@ -40,7 +40,7 @@ struct newest_claim {
 };
 
 template <class = void> struct lazy_mail_store {
-  static constexpr std::uint32_t format_max = 6;
+  static constexpr std::uint32_t format_max = 7;
 
   std::uint32_t format = 1;  ///< the version of `mailboxes` that is in use
   std::uint32_t version = 1; ///< of the kinds
@@ -84,6 +84,10 @@ template <class = void> struct lazy_mail_store {
   [[nodiscard]] std::string cut_reason(std::string_view text) const {
     return format >= 6 ? understudy::detail::cut_text(text, mail::reason_bytes_max)
                        : std::string{text.substr(0, mail::reason_bytes_max)};
+  }
+
+  [[nodiscard]] mail::outcome outcome_of(const failure& why) const {
+    return mail::outcome::of(why, format);
   }
 
   /// Returns true until the first host joins. Its version is then in use.
@@ -199,11 +203,11 @@ template <class = void> struct lazy_mail_store {
   }
 
   /// Stores the outcome of a message, if a handler has asked for it.
-  void end_request(mail::message_number id, errc error, const bytes& body, request_effect effect,
+  void end_request(mail::message_number id, const mail::outcome& how, request_effect effect,
                    const applied_at& at) {
     if (const auto* which = inner_keys.key_of(id)) {
       journal.end(*which, effect);
-      inner_keys.end(id, error, body, at.stamp);
+      inner_keys.end(id, how, at.stamp);
     }
   }
 
@@ -212,9 +216,10 @@ template <class = void> struct lazy_mail_store {
     if (!messages.is_unread(open.what.to, open.id))
       return;
     // A handler may pass this text on to its caller, so it has no name.
-    const bytes why{"the actor has not begun the request in time, so it is withdrawn"};
-    answer(messages.take_unread(open.what.to, open.id, at), errc::timed_out, why, at);
-    end_request(open.id, errc::timed_out, why, request_effect::none, at);
+    const auto why = outcome_of(public_failure(
+        errc::timed_out, "the actor has not begun the request in time, so it is withdrawn"));
+    answer(messages.take_unread(open.what.to, open.id, at), why, at);
+    end_request(open.id, why, request_effect::none, at);
   }
 
   void withdraw_requests(mail::message_number asking, const applied_at& at) {
@@ -237,20 +242,20 @@ template <class = void> struct lazy_mail_store {
   // -- the end of a message -----------------------------------------------------------------------
 
   /// Answers the callers that wait for a message now.
-  void answer(const mail::stored_message& to, errc error, const bytes& body, const applied_at& at) {
-    answers.add(to.caller, {to.request, error, body}, at);
+  void answer(const mail::stored_message& to, const mail::outcome& how, const applied_at& at) {
+    answers.add(to.caller, mail::answer::to(to.request, how), at);
     for (auto* table : {&keys, &inner_keys})
       for (const auto& one : table->take_waiting(to.id))
-        answers.add(one.caller, {one.request, error, body}, at);
+        answers.add(one.caller, mail::answer::to(one.request, how), at);
   }
 
   /// Answers the callers of a consumed message, and keeps its outcome for later repetitions.
-  void conclude(const mail::stored_message& ended, errc error, const bytes& body,
-                request_effect effect, const applied_at& at) {
-    answer(ended, error, body, at);
-    keys.end(ended.id, error, body, at.stamp);
-    if (error == errc::none || format >= 6)
-      end_request(ended.id, error, body, effect, at);
+  void conclude(const mail::stored_message& ended, const mail::outcome& how, request_effect effect,
+                const applied_at& at) {
+    answer(ended, how, at);
+    keys.end(ended.id, how, at.stamp);
+    if (how.error == errc::none || format >= 6)
+      end_request(ended.id, how, effect, at);
     forget(ended.id);
     replaced.remove(ended.what.to);
     if (ended.repeats())
@@ -292,14 +297,18 @@ template <class = void> struct lazy_mail_store {
     return "message " + std::to_string(one.id.value) + " to " + one.what.to;
   }
 
-  [[nodiscard]] static bytes aside_text(const mail::stored_message& one, const std::string& why) {
-    return bytes{label_of(one) + cause_text::is_aside + why};
+  /// The outcome is unknown, because an operator may revive the message.
+  [[nodiscard]] mail::outcome aside_outcome(const mail::stored_message& one,
+                                            const std::string& why) const {
+    return outcome_of({.code = errc::outcome_unknown,
+                       .detail = label_of(one) + " is set aside, because " + why,
+                       .public_text = "message " + std::to_string(one.id.value)
+                                      + " is set aside until an operator revives it"});
   }
 
-  /// The outcome is unknown, because an operator may revive the message.
   void set_aside(mail::stored_message message, const std::string& why, const applied_at& at,
                  cause of = cause::none) {
-    answer(message, errc::outcome_unknown, aside_text(message, why), at);
+    answer(message, aside_outcome(message, why), at);
     message.caller = {};
     if (message.repeats()) {
       const mail::message_table::timer_name which{message.what.to, message.timer};
@@ -338,7 +347,9 @@ template <class = void> struct lazy_mail_store {
     auto marked = state_bytes;
     for (std::uint32_t one = 2; one <= std::min(format, format_max); ++one)
       marked |= mark_of(one);
-    archive(limits, version, slots, states, marked, messages, answers);
+    archive(limits, version, slots, states, marked);
+    const understudy::detail::protocol_scope fields{archive, marked & mark_of(7) ? 13U : 0U};
+    archive(messages, answers);
     if (marked & mark_of(2))
       archive(takeovers, first_renewal, last_renewal);
     if (marked & mark_of(3)) {

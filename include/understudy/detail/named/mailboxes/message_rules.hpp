@@ -4,7 +4,6 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
@@ -28,11 +27,13 @@ namespace understudy::structures::detail {
                                                   std::string_view limit_name,
                                                   std::uint64_t limit) {
   if (auto bad = check_size(what, data.data.size(), limit_name, limit))
-    return fail(errc::too_large, std::move(*bad));
+    return fail_publicly(errc::too_large, std::move(*bad));
   if (data.version > in.version && !in.is_new())
-    return fail(errc::version_not_in_use, std::string{what} + cause_text::needs
-                                              + std::to_string(data.version)
-                                              + cause_text::needs_raise);
+    return tl::unexpected{
+        caused_by(cause::needs_kinds, errc::version_not_in_use,
+                  std::string{what} + " needs version " + std::to_string(data.version)
+                      + " of the kinds: update all hosts, and submit raise_version",
+                  data.version)};
   return {};
 }
 
@@ -44,9 +45,9 @@ namespace understudy::structures::detail {
 
 [[nodiscard]] inline expected<void> check_letter(const mail_store& in, const mail::letter& what) {
   if (auto bad = check_address(in, what.to))
-    return fail(errc::rejected, std::move(*bad));
+    return fail_publicly(errc::rejected, std::move(*bad));
   if (auto bad = check_duration("delay", what.delay))
-    return fail(errc::rejected, std::move(*bad));
+    return fail_publicly(errc::rejected, std::move(*bad));
   return check_payload(in, "a message", what.body, "message_bytes_max",
                        in.limits.message_bytes_max);
 }
@@ -60,28 +61,13 @@ namespace understudy::structures::detail {
   return check_payload(in, "the state", next, "state_bytes_max", shrinks ? UINT64_MAX : most);
 }
 
-/// Returns the period that follows the change at `position`, or 0 if that sets no periodic timer.
-[[nodiscard]] inline interval period_after(const mail_store& in, const mail::timed_result& r,
-                                           std::size_t position) {
-  const auto& all = r.timers;
-  const bool repeats = in.format >= 5 && all[position].body && position + 1 < all.size()
-                       && all[position + 1].is_period()
-                       && all[position + 1].key == all[position].key;
-  return repeats ? std::clamp(all[position + 1].delay, mail::period_min, duration_max)
-                 : interval{0};
-}
-
-/// A change of a timer, with its period.
-struct timer_order {
-  const mail::timer_change& change;
-  interval period;
-};
-
-[[nodiscard]] inline std::vector<timer_order> timer_orders(const mail_store& in,
-                                                           const mail::timed_result& r) {
-  std::vector<timer_order> all;
-  for (std::size_t i = 0; i<r.timers.size(); i += all.back().period> interval{0} ? 2U : 1U)
-    all.push_back({r.timers[i], period_after(in, r, i)});
+/// Returns the changes that a result makes. Before version 5, a period has canceled its timer.
+[[nodiscard]] inline std::vector<mail::timer_change> timer_changes(const mail_store& in,
+                                                                   const mail::timed_result& r) {
+  auto all = in.format >= 5 ? r.timers : mail::timer_change::stored(r.timers);
+  for (auto& one : all)
+    if (one.period > interval{0})
+      one.period = std::clamp(one.period, mail::period_min, duration_max);
   return all;
 }
 
@@ -92,10 +78,10 @@ struct timer_order {
   auto keys = r.erases ? std::set<std::string_view>{} : in.messages.timer_keys(r.of.name);
   if (const auto& ended = in.messages.first().at(r.of.turn); ended.period == interval{0})
     keys.erase(ended.timer);
-  for (const auto& [one, period] : timer_orders(in, r)) {
+  for (const auto& one : timer_changes(in, r)) {
     if (auto bad
         = check_range("the size of a timer's key", one.key.size(), 1, mail::timer_key_bytes_max))
-      return fail(errc::rejected, std::move(*bad));
+      return fail_publicly(errc::rejected, std::move(*bad));
     if (!one.body)
       keys.erase(one.key);
     else if (auto good = check_letter(in, {r.of.name, *one.body, one.delay}); !good)
@@ -104,20 +90,20 @@ struct timer_order {
       keys.insert(one.key);
   }
   if (auto bad = check_range("the number of the name's timers", keys.size(), 0, mail::timers_max))
-    return fail(errc::too_large, std::move(*bad));
+    return fail_publicly(errc::too_large, std::move(*bad));
   return {};
 }
 
 [[nodiscard]] inline expected<void> check_result(const mail_store& in,
                                                  const mail::timed_result& r) {
-  const auto orders = timer_orders(in, r);
+  const auto orders = timer_changes(in, r);
   std::set<std::string_view> keys; // a timer that is canceled and set again counts once
   for (const auto& one : orders)
-    keys.insert(one.change.key);
+    keys.insert(one.key);
   const auto sent = r.letters.size() + (in.format >= 6 ? keys.size() : orders.size());
   if (auto bad
       = check_growth("the handler's messages", 0, sent, "letters_max", in.limits.letters_max))
-    return fail(errc::too_large, std::move(*bad));
+    return fail_publicly(errc::too_large, std::move(*bad));
   for (const auto& one : r.letters)
     if (auto good = check_letter(in, one); !good)
       return good;
@@ -138,11 +124,19 @@ inline expected<mail::message_number> accept_message(mail_store& in, mail::store
   if (auto good = check_letter(in, what); !good)
     return tl::unexpected{std::move(good.error())};
   if (in.messages.is_full(what.to, in.limits.mailbox_max))
-    return fail(errc::overloaded, cause_text::mailbox_of + what.to + cause_text::is_full
-                                      + std::to_string(in.limits.mailbox_max));
+    return tl::unexpected{failure{.code = errc::overloaded,
+                                  .detail = "the mailbox of " + what.to
+                                            + " is full: mailbox_max is "
+                                            + std::to_string(in.limits.mailbox_max),
+                                  .public_text = "a mailbox is full",
+                                  .cause = cause::mailbox_full}};
   if (auto bad
       = check_growth("bytes", 0, in.total_bytes() + what.size(), "bytes_max", in.limits.bytes_max))
-    return fail(errc::overloaded, (in.format >= 3 ? cause_text::mailboxes_full : "") + *bad);
+    return tl::unexpected{
+        failure{.code = errc::overloaded,
+                .detail = (in.format >= 3 ? "the mailboxes are full: " : "") + *bad,
+                .public_text = "the mailboxes are full",
+                .cause = cause::mailboxes_full}};
   return in.messages.add(std::move(added), at);
 }
 
@@ -153,16 +147,16 @@ inline void change_timers(mail_store& in, const mail::timed_result& r, const app
     for (const auto& key : std::vector<std::string>(keys.begin(), keys.end()))
       in.cancel_timer({name, key}, at);
   }
-  for (const auto& [one, period] : timer_orders(in, r)) {
-    if (in.format >= 6 && period > interval{0}
-        && in.messages.repeats({name, one.key}, *one.body, period))
+  for (const auto& one : timer_changes(in, r)) {
+    const bool repeats = one.period > interval{0};
+    if (in.format >= 6 && repeats && in.messages.repeats({name, one.key}, *one.body, one.period))
       continue;
     in.cancel_timer({name, one.key}, at);
     if (one.body)
       in.messages.add({.what = {name, *one.body, one.delay},
                        .timer = one.key,
-                       .period = period,
-                       .beat = period > interval{0} ? at.stamp + one.delay : log_time{}},
+                       .period = one.period,
+                       .beat = repeats ? at.stamp + one.delay : log_time{}},
                       at);
   }
 }
@@ -208,7 +202,7 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
   if (r.erases || r.state)
     in.store_state(name, r.erases ? nullptr : &*r.state, at);
   const bool is_asked = in.inner_keys.is_open(message.id);
-  in.conclude(message, errc::none, r.reply,
+  in.conclude(message, {errc::none, r.reply},
               is_asked ? effect_of(in, r, message.id) : request_effect::lasting, at);
   for (const auto& one : r.letters)
     in.messages.add({one, {}, in.format >= 6 ? mail::stored_message::from_handler : ticket{}}, at);
@@ -219,6 +213,13 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
 /// A token and a turn are each at least the index of the entry that has drawn them.
 [[nodiscard]] inline bool precedes_restore(const mail::attempt& one, const applied_at& at) {
   return at.index.value >= std::max(one.token.value, one.turn.value) + mail::restore_gap;
+}
+
+/// A host without the fields of version 7 has sent an old text.
+[[nodiscard]] inline mail::outcome outcome_of_refusal(const mail_store& in, const mail::result& r) {
+  const mail::outcome sent{errc::rejected, bytes{in.cut_reason(r.reply.text())}, r.reason};
+  return in.format >= mail::reasons_since ? in.outcome_of(mail::with_cut_texts(sent.why()))
+                                          : mail::outcome{sent.error, sent.body};
 }
 
 /// `submit` is set if the result has a command.
@@ -242,8 +243,7 @@ inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, c
         && in.messages.first().at(turn).request == mail::stored_message::from_handler)
       return set_result_aside(in, turn, "another actor has sent it, and it was refused: " + reason,
                               at);
-    in.conclude(in.messages.consume(turn, at), errc::rejected, bytes{reason}, request_effect::none,
-                at);
+    in.conclude(in.messages.consume(turn, at), outcome_of_refusal(in, r), request_effect::none, at);
     return mail::verdict::done;
   }
   const bool is_cut_short = in.format >= 6 && r.again.is_cut_short();

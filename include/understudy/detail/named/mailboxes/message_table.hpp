@@ -6,7 +6,6 @@
 
 #include <understudy/core/cow_map.hpp>
 #include <understudy/core/cow_set.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/pause_table.hpp>
 #include <understudy/detail/named/mailboxes/salt_table.hpp>
 #include <understudy/detail/named/mailboxes/stored_message.hpp>
@@ -471,7 +470,8 @@ public:
     }
     for (const auto& [id, one] : aside()) {
       require(id == one.message.id);
-      count_aside(one, detail::cause_of(one.reason)); // before version 6, only the text has it
+      // From version 6 on, `serialize_marks` replaces the causes that the old texts give.
+      count_aside(one, understudy::detail::old_texts::read(errc::none, one.reason).cause);
     }
   }
 

@@ -134,8 +134,11 @@ inline mail::erase_names::reply erase_some(mail_store& in, const mail::erase_nam
                                                         || in.inner_keys.is_open(last->id))
                                               : was_first;
       const bool hides_name = in.format >= 6 && in.inner_keys.is_open(last->id); // as in `withdraw`
-      in.answer(*last, is_doubtful ? errc::outcome_unknown : errc::rejected,
-                bytes{(hides_name ? "the actor" : *name) + " was erased with its messages"}, at);
+      in.answer(*last,
+                in.outcome_of(public_failure(is_doubtful ? errc::outcome_unknown : errc::rejected,
+                                             (hides_name ? "the actor" : *name)
+                                                 + " was erased with its messages")),
+                at);
       abandon(in, *last, is_doubtful, told, at);
     } else if (const auto key = in.keys.next(*name); key && key->first == *name) {
       ++keys;

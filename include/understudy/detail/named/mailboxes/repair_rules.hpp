@@ -84,7 +84,7 @@ inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_st
   refuse_if(check_address(in, name));
   const auto* before = in.states.find_value(name);
   if (const auto good = check_state(in, name, c.state); !good)
-    refuse(good.error().detail);
+    throw refusal{good.error()};
   const auto old_size = mail_store::size_of(name, before);
   if (mail_store::size_of(name, &c.state) > old_size + in.free_bytes(false))
     refuse("the state would raise the data above twice bytes_max");
@@ -116,8 +116,11 @@ inline mail::erase_aside::reply apply_erase(mail_store& in, mail::message_number
     return {};
   request_list told{in};
   if (in.format >= 6) // a request that has waited for space still has its caller
-    in.answer(*erased, errc::outcome_unknown,
-              bytes{"an operator has erased " + mail_store::label_of(*erased)}, at);
+    in.answer(
+        *erased,
+        in.outcome_of(public_failure(errc::outcome_unknown,
+                                     "an operator has erased " + mail_store::label_of(*erased))),
+        at);
   abandon(in, *erased, true, told, at);
   if (erased->repeats()) // it has waited for space
     in.messages.continue_timer(*erased, at);

@@ -5,8 +5,7 @@
 /// Applies the results of messages that have run ahead of the commit of their predecessors.
 ///
 /// A run is the first message of a mailbox and its followers. Their results stand together in one
-/// command, so each result derives from the state of the one before it. A follower has no turn
-/// while it runs, so its attempt has its id in that place. No id equals a turn.
+/// command, so each result derives from the state of the one before it.
 
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 
@@ -28,7 +27,8 @@ public:
                        || (got == mail::verdict::set_aside && r.how == mail::ending::refused);
     previous_ = holds && in_.format >= 6 ? &r.of.name : nullptr;
     if (got != mail::verdict::outdated && in_.format >= 6)
-      in_.messages.claim_followers(r.of.name, {r.of.token, r.again.followers()});
+      in_.messages.claim_followers(r.of.name,
+                                   {r.of.token, r.again.run ? r.again.run->followers : 0});
     return got;
   }
 
@@ -38,7 +38,7 @@ private:
     if (!previous_ || *previous_ != r.of.name || in_.messages.pauses().of(r.of.name))
       return false;
     const auto* first = in_.messages.first().find_value(in_.messages.mailbox_of(r.of.name).turn);
-    return first && first->id.value == r.of.turn.value;
+    return first && r.of.is_of_follower(first->id);
   }
 
   mail::verdict apply_follower(mail::timed_result r, const result_submitter& submit) {

@@ -5,7 +5,6 @@
 /// Takes the batches of callers, and detects a repeated message by its idempotency key.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/structures/checks.hpp>
@@ -26,20 +25,19 @@ struct arriving_message {
   log_time deadline = {};  ///< the caller reads its answers until then
 };
 
-[[nodiscard]] inline std::string pause_text(const mail::address& name,
-                                            const pause_table::entry& pause) {
-  const auto& [scope, record] = pause;
-  return name + cause_text::is_paused
-         + (scope.is_prefix ? " with the prefix '" + scope.name + "'" : "")
-         + (record.reason.empty() ? "" : ": " + record.reason);
-}
-
 [[nodiscard]] inline expected<void> check_pauses(const mail_store& in,
                                                  const arriving_message& what) {
   const auto& name = what.added.what.to;
-  if (const auto* pause = what.is_request ? in.messages.pauses().of(name) : nullptr)
-    return fail(errc::overloaded, pause_text(name, *pause));
-  return {};
+  const auto* pause = what.is_request ? in.messages.pauses().of(name) : nullptr;
+  if (!pause)
+    return {};
+  const auto& [scope, record] = *pause;
+  return tl::unexpected{
+      failure{.code = errc::overloaded,
+              .detail = name + " is paused"
+                        + (scope.is_prefix ? " with the prefix '" + scope.name + "'" : "")
+                        + (record.reason.empty() ? "" : ": " + record.reason),
+              .public_text = "the actor is paused"}};
 }
 
 inline expected<mail::message_number> accept_new(mail_store& in, arriving_message what,
@@ -56,39 +54,41 @@ inline void answer_repetition(mail_store& in, idempotency_table& keys,
   if (!asked.caller)
     return;
   in.answers.expect(asked.caller, what.deadline);
-  const auto answer = [&](idempotency_table::repetition to, errc error, bytes body) {
-    in.answers.add(to.caller, {to.request, error, std::move(body)}, at);
+  const auto answer = [&](idempotency_table::repetition to, mail::outcome how) {
+    in.answers.add(to.caller, mail::answer::to(to.request, std::move(how)), at);
   };
   const auto& first = *keys.find(which);
   const auto* aside = in.messages.aside().find_value(first.id);
   if (first.ended)
-    answer(asked, first.error, first.reply);
+    answer(asked, first.end);
   else if (aside && aside->space == 0)
-    answer(asked, errc::outcome_unknown, mail_store::aside_text(aside->message, aside->reason));
+    answer(asked, in.aside_outcome(aside->message, aside->reason));
   else if (const auto oldest = keys.add_waiting(which, asked))
-    answer(
-        *oldest, errc::outcome_unknown,
-        bytes{std::to_string(mail::repetitions_max) + " later repetitions wait for this message"});
+    answer(*oldest, in.outcome_of(public_failure(
+                        errc::outcome_unknown, std::to_string(mail::repetitions_max)
+                                                   + " later repetitions wait for this message")));
 }
 
 inline expected<void> accept_keyed(mail_store& in, arriving_message what, const std::string& key,
                                    const applied_at& at) {
   if (auto bad = check_range("the size of the idempotency key", key.size(), 1, mail::key_bytes_max))
-    return fail(errc::rejected, std::move(*bad));
+    return fail_publicly(errc::rejected, std::move(*bad));
   const auto& caller = what.added.caller_name; // a key from HTTP cannot have a line feed
   idempotency_table::key which{what.added.what.to, caller.empty() ? key : caller + '\n' + key};
   const auto digest = digest_of(what.added.what.body.data.view());
   if (const auto* first = in.keys.find(which)) {
     if (first->digest != digest)
-      return fail(errc::rejected, cause_text::key_reused + which.first);
+      return tl::unexpected{
+          caused_by(cause::key_reused, errc::rejected,
+                    "the idempotency key belongs to another message to " + which.first)};
     answer_repetition(in, in.keys, which, what, at);
     return {};
   }
   if (const auto used = in.keys.usage();
       used.bytes + idempotency_table::size_of(which) > used.limits.bytes_max)
-    return fail(errc::overloaded, "the idempotency keys have reached their bytes_max of "
-                                      + std::to_string(used.limits.bytes_max)
-                                      + ": change it or keep with set_key_limits");
+    return fail_publicly(errc::overloaded, "the idempotency keys have reached their bytes_max of "
+                                               + std::to_string(used.limits.bytes_max)
+                                               + ": change it or keep with set_key_limits");
   return accept_new(in, std::move(what), at).map([&](mail::message_number id) {
     in.keys.add(std::move(which), {id, digest});
   });
@@ -99,7 +99,7 @@ inline void record_seen(mail_store& in, const std::string& asking, const mail::a
                         const mail::request_terms& terms, const applied_at& at) {
   for (const auto& one : terms.seen)
     if (const journal_table::key which{asking, one.key}; !in.inner_keys.find(which)) {
-      in.inner_keys.add(which, {.ended = at.stamp, .error = one.error, .reply = one.body});
+      in.inner_keys.add(which, {.ended = at.stamp, .end = one.end()});
       in.journal.add(which, {.asker = asker});
     }
 }
@@ -110,9 +110,9 @@ inline void record_request(mail_store& in, const journal_table::key& which, mail
                            const mail::asker& by, const mail::request_terms* terms,
                            const applied_at& at) {
   const auto& known = *in.inner_keys.find(which);
-  journal_step added{!known.ended                ? request_effect::open
-                     : known.error == errc::none ? request_effect::lasting
-                                                 : request_effect::none,
+  journal_step added{!known.ended                    ? request_effect::open
+                     : known.end.error == errc::none ? request_effect::lasting
+                                                     : request_effect::none,
                      by.of.name, known.id, std::move(what)};
   if (terms) {
     record_seen(in, which.first, by.of.name, *terms, at);
@@ -152,10 +152,9 @@ inline expected<void> accept_inner(mail_store& in, const arriving_message& what,
       return good;
     if (sent.size() + idempotency_table::size_of(which) + (terms ? terms->size() : 0)
         > in.free_bytes(false))
-      return fail(errc::overloaded, "the mailboxes have reached twice their bytes_max");
+      return fail_publicly(errc::overloaded, "the mailboxes have reached twice their bytes_max");
     if (!good) {
-      in.inner_keys.add(which,
-                        {{}, digest, {}, at.stamp, good.error().code, bytes{good.error().detail}});
+      in.inner_keys.add(which, {{}, digest, {}, at.stamp, in.outcome_of(good.error())});
       record_request(in, which, {sent.to}, by, terms, at);
       return good;
     }
@@ -187,14 +186,14 @@ accept_batch(mail_store& in, const mail::send& c, std::span<const std::string> k
     arriving_message what{{one.what, one.wants_answer ? c.caller : holder_id{}, one.request},
                           one.is_request(),
                           deadline};
-    if (i < askers.size() && in.format >= 6 && askers[i].of.token == mail::asker::of_caller)
-      what.added.caller_name = askers[i].of.name;
+    if (i < askers.size() && in.format >= 6 && askers[i].caller)
+      what.added.caller_name = *askers[i].caller;
     else if (i < askers.size() && askers[i].of.token.value != 0)
       return accept_inner(in, what, askers[i], i < terms.size() && terms[i] ? &*terms[i] : nullptr,
                           at);
     if (what.added.caller_name.size() > mail::caller_bytes_max)
-      return fail(errc::rejected, "the name of the caller has more than "
-                                      + std::to_string(mail::caller_bytes_max) + " bytes");
+      return fail_publicly(errc::rejected, "the name of the caller has more than "
+                                               + std::to_string(mail::caller_bytes_max) + " bytes");
     if (i < keys.size() && !keys[i].empty())
       return accept_keyed(in, std::move(what), keys[i], at);
     return accept_new(in, std::move(what), at).map([](auto) {});
@@ -204,7 +203,7 @@ accept_batch(mail_store& in, const mail::send& c, std::span<const std::string> k
   for (std::size_t i = 0; i < c.items.size(); ++i) {
     if (const auto accepted = accept(i); !accepted)
       reply.refused.push_back(
-          {c.items[i].request, accepted.error().code, bytes{accepted.error().detail}});
+          mail::answer::to(c.items[i].request, in.outcome_of(accepted.error()).for_any_reader()));
     else
       expects = expects || c.items[i].wants_answer;
   }

@@ -18,12 +18,11 @@ namespace understudy::structures::detail {
 
 /// Fails if actors are stored, and the cluster has never had one of `kinds`.
 [[nodiscard]] inline expected<void> check_same_service(const std::vector<kind_types>& kinds,
-                                                       const mail::layouts_by_kind& recorded) {
-  const auto census = kind_census::in(recorded);
+                                                       const mail::read_layouts::reply& got) {
   const auto is_known = [&](const kind_types& one) {
-    return recorded.contains(one.name) || census.of(one.name).is_stored;
+    return got.recorded.contains(one.name) || got.census.of(one.name).is_stored;
   };
-  for (const auto& [name, one] : census.kinds)
+  for (const auto& [name, one] : got.census.kinds)
     if (one.is_stored && std::ranges::none_of(kinds, is_known))
       return fail(errc::service_mismatch,
                   "the data belongs to a service with the kind " + name
@@ -41,9 +40,9 @@ check_of_kinds(std::vector<kind_types> kinds, std::uint16_t member, bool names_s
     if (!got)
       return {};
     for (const auto& one : kinds)
-      if (auto good = one.check_stored(got->recorded); !good)
+      if (auto good = one.check_stored(*got); !good)
         return good;
-    return names_service ? check_same_service(kinds, got->recorded) : expected<void>{};
+    return names_service ? check_same_service(kinds, *got) : expected<void>{};
   };
   return {wire::address_request(member, encode_query<mailboxes>(mail::read_layouts{})),
           std::move(judge)};

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Gives a host of `mailboxes` its slots and its new work, for each version of the query `take`.
+/// Gives a host of `mailboxes` its slots and its new work.
 
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
@@ -16,11 +16,9 @@ namespace understudy::structures::detail {
 
 class work_finder {
 public:
-  /// `since` is the version of the query. With 1, the host gets a contested slot only at the end of
-  /// the old lease. Below 5, it gets no work in a doubted slot.
   [[nodiscard]] static mail::take_guarded::reply find(const mail_store& in, const mail::take& q,
-                                                      std::uint32_t since, log_time now) {
-    work_finder one{in, q, since, now};
+                                                      log_time now) {
+    work_finder one{in, q, now};
     one.add_placement();
     if (one.host_)
       one.add_messages(q.count);
@@ -31,8 +29,8 @@ private:
   /// Maximum number of messages that one query looks at, including those of other hosts.
   static constexpr std::size_t scan_max = 32 * mail::batch_max;
 
-  work_finder(const mail_store& in, const mail::take& q, std::uint32_t since, log_time now)
-      : in_{in}, host_{in.slots.host_with(q.host)}, since_{since}, now_{now},
+  work_finder(const mail_store& in, const mail::take& q, log_time now)
+      : in_{in}, host_{in.slots.host_with(q.host)}, now_{now},
         found_{{.seen = q.seen, .version = in.version, .format = in.format}} {
     found_.state_bytes_max = in.limits.state_bytes_max;
     found_.has_ended = !host_;
@@ -47,8 +45,6 @@ private:
     found_.seen = {in_.slots.placement()};
     for (const auto& one : in_.takeovers.contests()) {
       found_.contested.push_back(one.first);
-      if (since_ < 2)
-        found_.slots[one.first] = {};
       if (in_.takeovers.is_doubted(one.first)) // a doubt ends no later than its contests
         found_.doubted.push_back(one.first);
     }
@@ -62,7 +58,7 @@ private:
     const auto& presses = in_.messages.presses();
     const auto start = found_.seen.turn;
     auto next = all.upper_bound(start);
-    auto press = since_ >= 4 ? presses.upper_bound(start.value) : presses.end();
+    auto press = presses.upper_bound(start.value);
     for (auto left = scan_max; next != all.end() || press != presses.end(); --left) {
       if (left == 0 || size_ > mail::batch_bytes_max || found_.first.size() >= count) {
         found_.has_more = true;
@@ -72,7 +68,7 @@ private:
         if (const auto turn = in_.messages.mailbox_of(press->second).turn; turn <= start)
           add(found_.pressed, turn, all.at(turn));
         found_.seen.turn = {(press++)->first};
-      } else if (since_ < 4 || in_.messages.salt_of(next->second.id)) {
+      } else if (in_.messages.salt_of(next->second.id)) {
         add(found_.first, next->first, next->second);
         found_.seen.turn = (next++)->first;
       } else {
@@ -93,9 +89,7 @@ private:
     if (is_suspect && in_.takeovers.defers_trials_of(host_))
       return;
     if (const auto* contest = in_.takeovers.contest_of(name);
-        contest
-        && (since_ < 2 || (is_suspect && contest->defers_trials)
-            || (since_ < 5 && in_.takeovers.is_doubted(mail::slot_of(name)))))
+        contest && is_suspect && contest->defers_trials)
       return;
     if (is_lone)
       found_.lone_trials.push_back(turn);
@@ -120,7 +114,7 @@ private:
         return true;
       if (one.is_suspect || !in_.messages.salt_of(one.id) || size_ > mail::batch_bytes_max)
         return false;
-      all.push_back(work_of(one, {first.name, first.token, {one.id.value}}, false));
+      all.push_back(work_of(one, first.for_follower(one.id), false));
       return all.size() < claim->count;
     });
     if (!all.empty())
@@ -140,7 +134,6 @@ private:
 
   const mail_store& in_;
   holder_id host_;
-  std::uint32_t since_;
   log_time now_;
   mail::take_guarded::reply found_;
   std::uint64_t size_ = 0;

@@ -5,7 +5,6 @@
 /// Keeps the results of an attempt's queries until its next request takes them to `mailboxes`.
 
 #include <understudy/core/digest.hpp>
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
 
 #include <cstdint>
@@ -17,9 +16,9 @@
 
 namespace understudy::structures::mail {
 
-/// The handler that sends a request. It has terms from version 6 of `mailboxes` on.
+/// The handler that sends a request.
 struct inner_origin : asker {
-  std::optional<request_terms> terms = {};
+  request_terms terms = {};
 };
 
 } // namespace understudy::structures::mail
@@ -46,18 +45,16 @@ public:
     may_replay_ = got.has_any;
     if (!got.found)
       return std::nullopt;
-    if (got.found->error == errc::none)
-      return got.found->body;
-    failure why{got.found->error, std::string{got.found->body.text()}};
-    understudy::detail::take_code(why);
-    return tl::unexpected{std::move(why)};
+    return got.found->end().result();
   }
 
-  /// Takes each result that the handler gets, also an earlier one.
-  void note(std::string key, const expected<bytes>& got) {
-    mail::observation added{std::move(key), got ? errc::none : got.error().code,
-                            got ? *got : bytes{understudy::detail::coded_text(got.error())}};
-    size_ += added.key.size() + added.body.size();
+  /// Takes each result that the handler gets, also an earlier one. `format` is the version of
+  /// `mailboxes`.
+  void note(std::string key, const expected<bytes>& got, std::uint32_t format) {
+    auto added
+        = mail::observation::of(std::move(key), got ? mail::outcome{errc::none, *got}
+                                                    : mail::outcome::of(got.error(), format));
+    size_ += added.size();
     if (size_ <= seen_bytes_max)
       seen_.push_back(std::move(added));
   }

@@ -62,10 +62,11 @@ private:
         own.verdict = tl::unexpected{got.error()};
       return;
     }
-    auto recorded = got ? got->recorded : mail::layouts_by_kind{};
-    own.verdict = types.check_stored(recorded);
-    own.ends = own.verdict && !layout_table::is_provisional(recorded[types.name]) ? instant::max()
-                                                                                  : now + period;
+    auto read = got.value_or(mail::read_layouts::reply{});
+    own.verdict = types.check_stored(read);
+    own.ends = own.verdict && !layout_table::is_provisional(read.recorded[types.name])
+                   ? instant::max()
+                   : now + period;
   }
 
   mail::call_driver& driver_;

@@ -12,8 +12,6 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/named/sender/attempt_journal.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 #include <understudy/detail/named/sender/name_windows.hpp>
@@ -74,19 +72,19 @@ public:
 
   /// An empty `key` stands for a message without an idempotency key. With `types`, the message
   /// is sent only if they fit the recorded layout of its kind. A plain `send` of CAF can want
-  /// an answer, but it goes at once, because its sender does not wait for that answer. A
-  /// `caller_name` needs version 6 of `mailboxes`.
+  /// an answer, but it goes at once, because its sender does not wait for that answer.
   void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {},
            const understudy::detail::kind_outline* types = nullptr,
            understudy::detail::http_caller http = {}, bool is_plain_send = false,
            std::string caller_name = {}) {
     if (auto bad
         = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
-      return then(fail(errc::rejected, std::move(*bad)));
+      return then(fail_publicly(errc::rejected, std::move(*bad)));
     if (what.size() >= open_bytes_max)
-      return then(fail(errc::too_large, "the message to " + what.to + " has 64 MiB or more"));
+      return then(
+          fail_publicly(errc::too_large, "the message to " + what.to + " has 64 MiB or more"));
     if (bytes_ >= open_bytes_max)
-      return then(fail(errc::overloaded, "this process has 64 MiB of open messages"));
+      return then(fail_publicly(errc::overloaded, "this process has 64 MiB of open messages"));
     const bool is_request = wants_answer && !is_plain_send && what.delay == interval{0};
     open({std::move(what), wants_answer, is_request, deadline, std::move(then), std::move(key),
           types, is_plain_send, std::move(caller_name)});
@@ -101,7 +99,7 @@ public:
   void add_inner(letter what, inner_origin by, instant deadline, const taker& then,
                  const understudy::detail::kind_outline* types = nullptr) {
     if (bytes_ >= 2 * open_bytes_max)
-      return then(fail(errc::overloaded, "this process has 128 MiB of open messages"));
+      return then(fail_publicly(errc::overloaded, "this process has 128 MiB of open messages"));
     const auto is_judged = std::make_shared<bool>(false);
     const auto judged = [then, is_judged](expected<bytes> got) {
       if (!got && !*is_judged)
@@ -174,7 +172,7 @@ private:
     [[nodiscard]] std::uint64_t size() const {
       const auto* by = inner ? &inner->by : nullptr;
       return what.size() + key.size() + caller_name.size()
-             + (by ? by->of.name.size() + (by->terms ? by->terms->size() : 0) : 0);
+             + (by ? by->of.name.size() + by->terms.size() : 0);
     }
   };
 
@@ -182,8 +180,6 @@ private:
   struct flight {
     std::vector<ticket> requests;
     std::bitset<buckets> names;
-    bool has_keys = false;
-    bool has_inner = false;
     std::uint64_t seen = 0; ///< as in `send`
   };
 
@@ -240,9 +236,9 @@ private:
 
   void refuse_for_load(ticket number) {
     ++refusals_;
-    end(number,
-        fail(errc::overloaded,
-             open_.at(number).what.to + " cannot handle its earlier messages before the deadline"));
+    end(number, fail_publicly(errc::overloaded,
+                              open_.at(number).what.to
+                                  + " cannot handle its earlier messages before the deadline"));
   }
 
   [[nodiscard]] bool is_in_flight(const request& one) const {
@@ -282,15 +278,13 @@ private:
       if (!one.key.empty()) {
         keys.resize(batch.items.size());
         keys.back() = one.key;
-        sent.has_keys = true;
       }
       if (one.has_asker()) {
         askers.resize(batch.items.size());
         askers.back() = one.inner ? asker{one.inner->by.of, one.inner->by.count}
-                                  : asker{{one.caller_name, asker::of_caller}};
-        sent.has_inner = true;
+                                  : asker{.caller = one.caller_name};
       }
-      if (one.inner && one.inner->by.terms) {
+      if (one.inner) {
         terms.resize(batch.items.size());
         terms.back() = one.inner->by.terms;
       }
@@ -300,7 +294,7 @@ private:
     }
     const auto own = flights_.insert(flights_.end(), std::move(sent));
     const auto then = [this, own](const expected<send::reply>& got, instant) {
-      got ? on_sent(own->requests, *got) : on_failure(*own, got.error());
+      got ? on_sent(own->requests, *got) : on_failure(own->requests, got.error());
       if (own->seen == seen_)
         seen_ = 0;
       flights_.erase(own);
@@ -309,10 +303,10 @@ private:
       sending_.submit(send_journaled{{{std::move(batch), std::move(keys)}, std::move(askers)},
                                      std::move(terms)},
                       limit, then);
-    else if (own->has_inner)
+    else if (!askers.empty())
       sending_.submit(send_inner{{std::move(batch), std::move(keys)}, std::move(askers)}, limit,
                       then);
-    else if (own->has_keys)
+    else if (!keys.empty())
       sending_.submit(send_keyed{std::move(batch), std::move(keys)}, limit, then);
     else
       sending_.submit(batch, limit, then);
@@ -321,15 +315,11 @@ private:
   void on_sent(const std::vector<ticket>& sent, const send::reply& got) {
     obstacle_.clear();
     for (auto one : got.refused) {
-      if (detail::cause_of(one.body.text()) == detail::cause::key_reused)
+      if (one.end().why().cause == detail::cause::key_reused)
         one.error = errc::sequence_reused;
       const auto* own = judge(one);
       if (own && own->only_repeats && one.error == errc::rejected)
         refuse_for_load(one.request);
-      else if (own && !own->caller_name.empty() && one.error == errc::outcome_unknown)
-        end(ticket_of(one), // see `asker::of_caller`
-            fail(errc::version_not_in_use,
-                 std::string{"the name of a caller"} + detail::cause_text::needs_protocol));
       else
         end(one);
     }
@@ -350,25 +340,18 @@ private:
     return &found->second;
   }
 
-  /// An older `mailboxes` refuses a batch with keys, or with the requests of handlers. Its other
-  /// messages are sent again.
-  void on_failure(const flight& failed, const failure& why) {
-    const auto& sent = failed.requests;
+  void on_failure(const std::vector<ticket>& sent, const failure& why) {
     if (contender::may_have_effect(why.code))
-      return settle(sent, fail(errc::outcome_unknown, why.detail));
+      return settle(sent,
+                    tl::unexpected{understudy::detail::wrapped(errc::outcome_unknown, {}, why)});
     const bool gives_up = is_final(why.code) && (why.code != errc::too_large || sent.size() == 1);
     if (!gives_up)
       obstacle_ = "; the last command failed with " + std::string{to_string(why.code)};
-    for (const auto number : sent) {
-      const auto one = open_.find(number);
-      if (one == open_.end())
-        continue;
-      const auto& own = one->second;
-      if (gives_up && (failed.has_inner ? own.has_asker() : !failed.has_keys || own.has_key()))
+    for (const auto number : sent)
+      if (gives_up)
         end(number, tl::unexpected{why});
-      else
+      else if (open_.contains(number))
         unsent_.insert(number);
-    }
   }
 
   /// Ends the requests that need no answer, and begins to wait for the other answers.
@@ -400,24 +383,24 @@ private:
     const auto& to = one.what.to;
     end(number,
         one.is_held || unsent_.contains(number)
-            ? fail(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
-            : fail(errc::outcome_unknown,
-                   to + " has not answered in time, but the message may still run" + obstacle_));
+            ? fail_publicly(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
+            : fail_publicly(errc::outcome_unknown,
+                            to + " has not answered in time, but the message may still run"
+                                + obstacle_));
   }
 
   void end_awaited(const failure& why) {
     for (auto i = open_.begin(); i != open_.end();)
       if (const auto& [number, one] = *i++; one.is_awaited)
-        end(number, fail(errc::outcome_unknown, "the answer cannot be read: " + why.detail));
+        end(number, tl::unexpected{understudy::detail::wrapped(
+                        errc::outcome_unknown, "the answer cannot be read: ", why)});
   }
 
   void end(const answer& got) {
     if (got.error == errc::none)
       return end(ticket_of(got), got.body);
-    failure why{got.error, std::string{got.body.text()}};
-    understudy::detail::take_code(why);
     if (judge(got))
-      end(ticket_of(got), tl::unexpected{std::move(why)});
+      end(ticket_of(got), got.end().result());
   }
 
   void end(ticket number, expected<bytes> how) {

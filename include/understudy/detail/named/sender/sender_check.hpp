@@ -5,7 +5,6 @@
 /// Decides whether a sender may use its types of a kind.
 
 #include <understudy/detail/base/wire/request.hpp>
-#include <understudy/detail/named/mailboxes/kind_census.hpp>
 #include <understudy/detail/named/mailboxes/kind_types.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 #include <understudy/detail/structures/polling/error_table.hpp>
@@ -31,7 +30,7 @@ public:
   verdict_on(const understudy::detail::kind_outline* types, const mail::letter& what, instant now) {
     if (!types)
       return expected<void>{};
-    if (!recorded_) {
+    if (!layouts_) {
       read(now);
       return std::nullopt;
     }
@@ -40,7 +39,7 @@ public:
       found = verdicts_.emplace(types, judge({std::string{mail::kind_in(what.to)}, *types})).first;
     const auto parts = wire::split_request(what.body.data.view());
     const bool is_lacking = found->second.result && parts && parts->tag >= found->second.messages
-                            && what.body.version <= census_.version;
+                            && what.body.version <= layouts_->census.version;
     if (now >= read_at_ + (is_lacking ? period / 10 : period)) {
       read(now);
       if (is_lacking)
@@ -48,10 +47,11 @@ public:
     }
     if (!is_lacking)
       return found->second.result;
-    return fail(errc::version_not_in_use,
-                "a host lacks the message to " + what.to
-                    + ": update all hosts. A new message needs `static constexpr std::uint32_t "
-                      "since = N;`");
+    return fail_publicly(
+        errc::version_not_in_use,
+        "a host lacks the message to " + what.to
+            + ": update all hosts. A new message needs `static constexpr std::uint32_t "
+              "since = N;`");
   }
 
   [[nodiscard]] instant wake_time(instant now) const { return calls_.wake_time(now); }
@@ -66,12 +66,13 @@ private:
 
   /// The session keeps the order, so a provisional layout precedes the first message.
   [[nodiscard]] verdict judge(const kind_types& own) {
-    if (const auto version = std::min(own.known, census_.version);
-        can_record_ && own.since <= version && !recorded_->contains(own.name)
+    if (const auto version = std::min(own.known, layouts_->census.version);
+        layouts_->can_record && own.since <= version && !layouts_->recorded.contains(own.name)
         && declared_.insert(own.name).second)
       calls_.submit(mail::declare_layouts{.kinds = {{own.name, own.types.layout_in(version, 1)}}},
                     period, [](const auto&, instant) {});
-    return {own.check(*recorded_).map([](const auto&) {}), census_.of(own.name).fewest_messages};
+    return {own.check(*layouts_).map([](const auto&) {}),
+            layouts_->census.of(own.name).fewest_messages};
   }
 
   /// If the node has stopped, the command reports that.
@@ -80,22 +81,18 @@ private:
       return;
     calls_.ask_leader(mail::read_layouts{}, period, [this](const auto& got, instant then) {
       read_at_ = then;
-      if (!got && !recorded_ && understudy::detail::is_lasting_error(got.error().code))
-        recorded_.emplace();
-      if (!got || (recorded_ == got->recorded && can_record_ == got->can_record))
+      if (!got && !layouts_ && understudy::detail::is_lasting_error(got.error().code))
+        layouts_.emplace();
+      if (!got || layouts_ == *got)
         return;
-      can_record_ = got->can_record;
-      recorded_ = got->recorded;
-      census_ = kind_census::in(got->recorded);
+      layouts_ = *got;
       verdicts_.clear();
     });
   }
 
   mail::channel calls_;
-  std::optional<mail::layouts_by_kind> recorded_;
-  bool can_record_ = false;
+  std::optional<mail::read_layouts::reply> layouts_;
   std::set<std::string> declared_;
-  kind_census census_;
   instant read_at_;
   std::map<const understudy::detail::kind_outline*, verdict> verdicts_;
 };

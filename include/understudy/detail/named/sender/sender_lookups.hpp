@@ -5,7 +5,6 @@
 /// Asks `mailboxes` for the facts with which a sender refuses a message clearly.
 
 #include <understudy/core/refusal.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/named/mailboxes/pause_table.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 
@@ -26,13 +25,15 @@ public:
   explicit largest_lookup(mail::call_driver& driver) : driver_{driver} {}
 
   [[nodiscard]] static bool explains(const failure& why) {
-    return why.code == errc::overloaded && cause_of(why.detail) == cause::mailboxes_full;
+    return why.code == errc::overloaded && why.cause == cause::mailboxes_full;
   }
 
   /// Passes the refusal on. It waits for the query only if no recent reply exists.
   void explain(failure why, taker then, instant now) {
-    if (now < valid_until_)
-      return then(fail(why.code, why.detail + text_));
+    if (now < valid_until_) {
+      why.detail += text_;
+      return then(tl::unexpected{std::move(why)});
+    }
     waiting_.emplace_back(std::move(why), std::move(then));
     if (waiting_.size() == 1)
       driver_.call(
@@ -78,11 +79,9 @@ public:
     if (now >= next_ && calls_.is_free(now)) {
       next_ = now + pause;
       calls_.ask(mail::list_pauses{}, {}, deadline,
-                 [this, then](const expected<mail::list_pauses::reply>& got, instant time) {
+                 [then](const expected<mail::list_pauses::reply>& got, instant) {
                    if (got && !got->items.empty())
                      then(pause_table{got->items});
-                   else if (!got && contender::is_final(got.error().code))
-                     next_ = time + pause_at_old_node;
                  });
     }
     return next_ > now ? next_ : calls_.wake_time(now);
@@ -90,7 +89,6 @@ public:
 
 private:
   static constexpr interval pause = std::chrono::milliseconds{250};
-  static constexpr interval pause_at_old_node = std::chrono::seconds{30};
   static constexpr interval deadline = std::chrono::seconds{1};
 
   mail::channel calls_;

@@ -7,7 +7,6 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
@@ -47,7 +46,8 @@ private:
     try {
       return step();
     } catch (const std::exception& e) {
-      return fail(errc::rejected, std::string{"the query threw: "} + e.what());
+      return tl::unexpected{understudy::detail::partly_public(errc::rejected, "the query threw",
+                                                              std::string{": "} + e.what())};
     } catch (...) {
       return fail(errc::rejected, "the query threw");
     }
@@ -56,9 +56,7 @@ private:
   [[nodiscard]] expected<tagged_reply> reply_to(const bytes& asked) const {
     if (!state_)
       return tl::unexpected{state_.error()};
-    auto got = guarded([&] { return (*state_)(asked); });
-    if (!got)
-      understudy::detail::take_code(got.error());
+    const auto got = guarded([&] { return (*state_)(asked); });
     return got.map([](const bytes& body) { return tagged_reply{body, digest_of(body.view())}; });
   }
 

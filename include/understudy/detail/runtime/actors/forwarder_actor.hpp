@@ -13,8 +13,7 @@
 #include <understudy/api/calls.hpp>
 #include <understudy/api/machine_messages.hpp>
 #include <understudy/core/machine_port.hpp>
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
-#include <understudy/detail/base/core/errors/passing_refusal.hpp>
+#include <understudy/detail/base/core/errors/caller_texts.hpp>
 #include <understudy/detail/engine/request_forwarder/call_lobby.hpp>
 #include <understudy/detail/engine/request_forwarder/forwarder.hpp>
 #include <understudy/detail/engine/request_forwarder/ticket_table.hpp>
@@ -271,7 +270,7 @@ private:
       if (!good && enters_here)
         this->shared().board.count_refused(good.error().code);
       if (!good)
-        refused.batch.push_back({r.id, tl::unexpected{detail::as_lasting(good.error())}});
+        refused.batch.push_back({r.id, tl::unexpected{good.error()}});
       return !good;
     });
     if (!refused.batch.empty())
@@ -289,10 +288,8 @@ private:
     auto slot = callers_.remove(answer->id);
     if (!answer->result && slot.changes_data())
       detail::mark_if_passing(answer->result.error());
-    if (!answer->result) {
-      detail::take_code(answer->result.error());
+    if (!answer->result)
       this->shared().reword(answer->result.error());
-    }
     if (answer->result && answer->result->body.size() > small_reply_max && is_on_loop(*this))
       this->shared().replies->post(answering(std::move(slot), std::move(answer->result)));
     else if (slot.has_future())

@@ -96,7 +96,11 @@ private:
   void obey(connect_siblings& to) { connect(std::move(to.table)); }
   void obey(const watch_peers& who) { look_after(who); }
   void obey(const peers_gone& gone) { tell_lost(gone.who); }
-  void obey(component_broke& broken) { give_up({errc::node_broken, std::move(broken.why)}); }
+  void obey(component_broke& broken) {
+    give_up({.code = errc::node_broken,
+             .detail = std::move(broken.why),
+             .public_text = "the node has stopped"});
+  }
   void obey(node_disowned& refused) { disown(std::move(refused.why)); }
   void obey(const message_unexpected& what) { count_unexpected(what.by); }
   void obey(const detail::mistake& made) { warn_once(made); }
@@ -165,8 +169,11 @@ private:
     if (is_warning(what.what)) // before the status shows it
       complain(what);
     if (what.what == node_event::kind::machine_failed)
-      shared_->board.update(
-          [&](status_notes& notes) { notes.trouble = {errc::machine_stopped, what.detail}; });
+      shared_->board.update([&](status_notes& notes) {
+        notes.trouble = {.code = errc::machine_stopped,
+                         .detail = what.detail,
+                         .public_text = "before entry " + std::to_string(what.index.value)};
+      });
     if (what.what == node_event::kind::enter_failed || what.what == node_event::kind::evicted)
       shared_->board.update(
           [&](status_notes& notes) { notes.obstacle = {what.code, what.detail}; });
@@ -239,7 +246,7 @@ private:
   void give_up(failure why) {
     if (const auto lives = shared_->lives.lock())
       lives->end();
-    shared_->board.update([&](status_notes& notes) { notes.trouble = why; });
+    shared_->board.update([&](status_notes& notes) { notes.trouble = detail::published(why); });
     broken_ = true;
     announce({.what = node_event::kind::node_stopped,
               .who = shared_->self,

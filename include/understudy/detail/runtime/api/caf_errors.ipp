@@ -3,7 +3,6 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/errors/coded_reason.hpp>
 
 #include <cstdint>
 #include <string>
@@ -12,7 +11,8 @@
 namespace understudy {
 
 UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why) {
-  auto context = caf::make_message(detail::coded_text(why), why.leader.value);
+  auto context = caf::make_message(why.detail, why.leader.value, why.application_code,
+                                   why.public_text, std::to_underlying(why.cause), why.version);
 #if UNDERSTUDY_CAF_1
   return caf::error{why.code, std::move(context)};
 #else
@@ -29,10 +29,16 @@ UNDERSTUDY_SEAM failure as_failure(const caf::error& why) {
   if (!ours)
     return {errc::outcome_unknown, caf::to_string(why)};
   failure result{static_cast<errc>(why.code())};
-  if (why.context().size() == 2) {
-    result.detail = why.context().get_as<std::string>(0);
-    result.leader = {why.context().get_as<std::uint64_t>(1)};
-    detail::take_code(result);
+  const auto& context = why.context();
+  if (context.size() >= 2) {
+    result.detail = context.get_as<std::string>(0);
+    result.leader = {context.get_as<std::uint64_t>(1)};
+  }
+  if (context.size() >= 6) {
+    result.application_code = context.get_as<std::string>(2);
+    result.public_text = context.get_as<std::string>(3);
+    result.cause = detail::cause{context.get_as<std::uint8_t>(4)};
+    result.version = context.get_as<std::uint32_t>(5);
   }
   return result;
 }

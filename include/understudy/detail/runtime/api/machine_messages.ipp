@@ -13,7 +13,8 @@ namespace understudy::detail {
   try {
     return encode();
   } catch (const std::exception& e) {
-    return fail(errc::rejected, std::string{"the request cannot be encoded: "} + e.what());
+    return tl::unexpected{detail::partly_public(errc::rejected, "the request cannot be encoded",
+                                                std::string{": "} + e.what())};
   } catch (...) {
     return fail(errc::rejected, "the request cannot be encoded");
   }

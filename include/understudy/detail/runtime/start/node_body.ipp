@@ -140,7 +140,7 @@ UNDERSTUDY_SEAM contact node_body::address() const {
   return {now->shared->self, now->shared->address};
 }
 
-UNDERSTUDY_SEAM void node_body::note_service(bool draining, const std::string& problem) const {
+UNDERSTUDY_SEAM void node_body::note_service(bool draining, const failure& problem) const {
   shared->board.update([&](status_notes& notes) {
     notes.draining = draining;
     notes.application_problem = problem;

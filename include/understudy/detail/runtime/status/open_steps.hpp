@@ -109,10 +109,10 @@ inline void add_actor_remarks(const std::vector<resource_usage>& usage,
     else if (one.resource == "large_states")
       to.push_back(counted("state") + " near state_bytes_max: see nodectl actors --largest");
     else if (one.resource == "pauses")
-      to.push_back(std::string{cause_text::actors_paused} + " until nodectl resume");
+      to.emplace_back("named actors are paused until nodectl resume");
     else if (one.resource == "deferred_trials")
-      to.push_back(std::string{cause_text::trials_wait}
-                   + ", because one more death would lose the data: start another node");
+      to.emplace_back("messages that may have crashed a node wait, because one more death would "
+                      "lose the data: start another node");
   }
 }
 

@@ -84,7 +84,7 @@ struct status_notes {
   bool heeds_predecessor = false; ///< as in `membership_status`
   bool disk_full = false;
   bool draining = false;
-  std::string application_problem = {};
+  failure application_problem = {};
   bool announced_stop = false;               ///< as in `membership_status`
   std::vector<member_id> silent_voters = {}; ///< as in `membership_status`
   std::string lost_files = {};
@@ -192,7 +192,7 @@ inline void add_update(node_status& s, const status_notes& notes) {
   add_kinds_steps(notes.measures.usage, s.update_steps, has_one_version);
   s.service_version = has_one_version ? roster.machine_version : service_version_in(notes);
   for (const auto& one : notes.divergences)
-    s.remarks.push_back(cause_text::members_differ + name_among(s.members, one.peer) + " in "
+    s.remarks.push_back("it differs from " + name_among(s.members, one.peer) + " in "
                         + entries_of(one));
   if (lacks_record(roster, s))
     s.remarks.push_back("version " + std::to_string(roster.machine_version)
@@ -251,7 +251,8 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.disk_full = notes.disk_full;
   add_slow_disk(s, notes);
   s.draining = notes.draining || notes.announced_stop;
-  s.application_problem = notes.application_problem;
+  s.application_problem = notes.application_problem.detail;
+  s.public_application_problem = notes.application_problem.public_text;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;
   s.unexpected_messages = notes.unexpected_messages;
   s.connections = notes.connections;
@@ -274,9 +275,10 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   if (!core.committed.content) {
     if (s.obstacle.code == errc::none)
       s.obstacle = notes.obstacle;
+    s.obstacle = published(std::move(s.obstacle));
     s.why_not_voter = "has not entered a cluster";
     if (s.obstacle.code != errc::none)
-      s.why_not_voter += ": " + s.obstacle.detail;
+      s.why_not_voter += ": " + s.obstacle.public_text;
     return s;
   }
   const auto& roster = *core.committed.content;
@@ -286,6 +288,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
     s.obstacle = awaited_raise(roster);
   if (!notes.lost_files.empty())
     s.obstacle = {errc::storage_missing, notes.lost_files};
+  s.obstacle = published(std::move(s.obstacle));
   add_roster(s, notes);
   const auto* own = find(roster, self);
   s.ready = !s.trails && !s.predecessor && own && own->status == standing::present

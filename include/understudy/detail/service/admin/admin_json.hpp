@@ -40,10 +40,9 @@ namespace understudy::web {
     if (found == all.reports.end())
       continue;
     const auto& report = found->second;
-    row["report"] = {{"role", to_string(report.role)},
-                     {"applied", report.applied.value},
-                     {"problem", report.problem},
-                     {"why_not_voter", report.why_not_voter}};
+    row["report"] = {{"role", to_string(report.role)}, {"applied", report.applied.value},
+                     {"problem", report.problem},      {"is_only_slow", report.is_only_slow},
+                     {"differs", report.differs},      {"why_not_voter", report.why_not_voter}};
     if (!report.remarks.empty())
       row["report"]["remarks"] = report.remarks;
     if (report.named_slots > 0)

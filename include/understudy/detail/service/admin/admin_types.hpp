@@ -25,12 +25,14 @@ namespace understudy::web {
        "plan_settled:boolean zone:string leader_zone:string unmet_wishes:[string] "
        "update_steps:[string] zones:ZoneSurvival members:[Member] source:string "
        "sessions:integer open_calls:integer retries:integer disk_full:boolean "
-       "remarks:[string] service_version:integer slots:integer sessions_max:integer"},
+       "remarks:[string] pauses:integer deferred_trials:integer "
+       "service_version:integer slots:integer sessions_max:integer"},
       {"Member", "id:string name:string address:string zone:string rank:integer role:string "
                  "present:boolean pinned:boolean stopping:boolean protocol_version:integer "
                  "machine_version:integer match:integer in_contact:boolean replies?:boolean"
                  " durable:boolean report?:MemberReport"},
       {"MemberReport", "role:string applied:integer problem:string why_not_voter:string "
+                       "is_only_slow:boolean differs:boolean "
                        "remarks?:[string] slots?:integer keeps_after?:integer "
                        "compared_at?:integer state_digest?:string"},
       {"Trouble", "error:string detail:string", true},

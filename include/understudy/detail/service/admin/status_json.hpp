@@ -40,6 +40,14 @@ namespace detail {
           {"in_contact", m.in_contact}};
 }
 
+[[nodiscard]] inline std::uint64_t used_by_mailboxes(const node_status& s,
+                                                     std::string_view resource) {
+  std::uint64_t sum = 0;
+  for (const auto& one : s.measures.usage)
+    sum += one.structure == "mailboxes" && one.resource == resource ? one.used : 0;
+  return sum;
+}
+
 [[nodiscard]] inline nlohmann::ordered_json as_json(const failure& f) {
   if (f.code == errc::none)
     return nullptr;
@@ -114,6 +122,8 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"unmet_wishes", s.unmet_wishes},
       {"update_steps", s.update_steps},
       {"remarks", s.remarks},
+      {"pauses", detail::used_by_mailboxes(s, "pauses")},
+      {"deferred_trials", detail::used_by_mailboxes(s, "deferred_trials")},
       {"service_version", s.service_version},
       {"slots", s.named_slots},
       {"zones", detail::as_json(s.zones)},

@@ -5,7 +5,6 @@
 /// Builds error responses from the table in http_errors.hpp.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/core/errors/public_text.hpp>
 #include <understudy/detail/service/http/http_errors.hpp>
 #include <understudy/http/http_message.hpp>
 
@@ -46,6 +45,20 @@ namespace detail {
   return answer;
 }
 
+/// Returns an error with the text `shown`. The port logs `whole` if that differs.
+[[nodiscard]] inline http_answer partly_shown(const http_error& line, std::string shown,
+                                              std::string whole, bool retry,
+                                              const std::string& application_code = {}) {
+  if (shown == whole)
+    return error_with(line, std::move(shown), retry, application_code);
+  auto answer = error_with(line,
+                           (shown.empty() ? std::string{line.meaning} : shown)
+                               + "; the node's log has the details",
+                           retry, application_code);
+  answer.private_detail = std::move(whole);
+  return answer;
+}
+
 /// Returns an error with its whole text, for an operator.
 [[nodiscard]] inline http_answer revealed(http_answer error) {
   if (error.private_detail.empty() || error.is_event_stream())
@@ -77,11 +90,8 @@ namespace detail {
   // If the table lacks the error, the detail begins with its name.
   const bool is_listed = line.name == name;
   auto whole = is_listed ? why.detail : name + (why.detail.empty() ? "" : ": ") + why.detail;
-  const auto shown = is_listed ? understudy::detail::public_detail(why) : name;
-  auto answer = detail::error_with(line, shown, retry, why.application_code);
-  if (shown != whole)
-    answer.private_detail = std::move(whole);
-  return answer;
+  return detail::partly_shown(line, is_listed ? why.public_text : name, std::move(whole), retry,
+                              why.application_code);
 }
 
 /// Returns `make()`, or the error `internal` if it throws, for example without memory.

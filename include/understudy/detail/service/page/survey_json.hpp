@@ -5,7 +5,6 @@
 /// Writes a survey as JSON for the page. Ids are strings, because they do not fit into a double.
 
 #include <understudy/core/setting_table.hpp>
-#include <understudy/detail/base/core/errors/public_text.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/status/status.hpp>
 
@@ -26,17 +25,15 @@ using json = nlohmann::ordered_json;
   return what.dump(-1, ' ', true, json::error_handler_t::replace); // ASCII suits all readers
 }
 
-/// Only the admin page shows the text of an exception.
-[[nodiscard]] inline std::string shown_text(const std::string& text, bool admin) {
-  return admin ? text : understudy::detail::without_exception(text);
-}
-
-/// Returns `ready`, or the member's problem.
-[[nodiscard]] inline std::string health_of(const member_status& m, const cluster_survey& all) {
+/// Returns `ready`, or the member's problem. Only the admin page shows its private part.
+[[nodiscard]] inline std::string health_of(const member_status& m, const cluster_survey& all,
+                                           bool admin) {
   if (m.status != standing::present)
     return m.status == standing::evicted ? "evicted" : "leaving";
   if (const auto found = all.reports.find(m.id); found != all.reports.end())
-    return found->second.problem.empty() ? "ready" : found->second.problem;
+    return found->second.problem.empty() ? "ready"
+           : admin                       ? found->second.problem
+                                         : found->second.public_problem;
   return m.stopping ? "stopped" : "no reply";
 }
 
@@ -52,7 +49,7 @@ using json = nlohmann::ordered_json;
                                       bool admin) {
   const bool replies = all.reports.contains(m.id);
   const auto report = replies ? all.reports.at(m.id) : member_report{};
-  const auto health = shown_text(health_of(m, all), admin);
+  const auto health = health_of(m, all, admin);
   auto commit = report.applied;
   for (const auto& other : all.reports)
     commit = std::max(commit, other.second.commit);
@@ -119,8 +116,7 @@ using json = nlohmann::ordered_json;
   for (const auto& m : own.members)
     state["members"].push_back(member_json(m, all, admin));
   for (const auto& d : decisions_of(all))
-    state["decisions"].push_back(
-        {{"time", seconds{time - d.age}.count()}, {"text", shown_text(d.text, admin)}});
+    state["decisions"].push_back({{"time", seconds{time - d.age}.count()}, {"text", d.text}});
   return as_line(state);
 }
 

@@ -4,7 +4,6 @@
 /// \file
 /// Serves the routes of the admin port that show and change the data of any service.
 
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/service/admin/admin_api.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/mail_json.hpp>
@@ -202,20 +201,10 @@ private:
       return reply(error_answer(state.error(), may_be_retry(asked)));
     // The state may have secrets, or data that must be erasable.
     log("set-state", rest_of(asked) + ", " + std::to_string(asked.body.size()) + " bytes");
-    namespace refusal = understudy::detail::cause_text;
-    const auto too_new = error_answer("version_not_in_use",
-                                      "'" + state->newest + "' is an added field: the state"
-                                          + refusal::needs + std::to_string(state->version)
-                                          + refusal::needs_raise + " with nodectl finish-update");
-    const auto explain = [reply, too_new](const http_answer& got) {
-      const bool is_too_new
-          = got.status != 200
-            && understudy::detail::cause_of(got.body) == understudy::detail::cause::needs_kinds;
-      reply(is_too_new ? too_new : got);
-    };
-    ask_mailboxes("set_state", fields, asked, explain,
+    ask_mailboxes("set_state", fields, asked, reply,
                   "\"state\":{" + bytes_field("data", state->data.text())
-                      + ",\"version\":" + std::to_string(state->version) + '}');
+                      + ",\"version\":" + std::to_string(state->version) + '}',
+                  state->newest);
   }
 
   void show_aside(const http_request& asked, const http_reply& reply) {
@@ -323,7 +312,8 @@ private:
   /// Sends a request with the fields in `texts` and `json`. The other parameters are those of any
   /// call.
   void ask_mailboxes(const char* request, const std::vector<name_value>& texts, http_request asked,
-                     const http_reply& reply, std::string json = {}) {
+                     const http_reply& reply, std::string json = {},
+                     const std::string& newest_field = {}) {
     const auto entry = all_.find_mailboxes(asked.parameter("member").value_or(""))
                            .and_then([&](const auto& boxes) { return request_of(boxes, request); });
     if (!entry)
@@ -335,12 +325,15 @@ private:
       add_to_list(json, bytes_field(name, text));
     asked.body = '{' + json + '}';
     const auto* kind = all_.kind_of(texts.front().second); // the reply to `set_state` has no name
-    node_.call(*entry, asked, [this, reply, kind](const http_answer& got) {
-      reply(got.status != 200 ? got : or_internal_error([&] {
-        return http_answer{.body = mail_json(all_, parse_json_tree(got.body).value()["reply"], kind)
-                                   + '\n'};
-      }));
-    });
+    node_.call(
+        *entry, asked,
+        [this, reply, kind](const http_answer& got) {
+          reply(got.status != 200 ? got : or_internal_error([&] {
+            return http_answer{
+                .body = mail_json(all_, parse_json_tree(got.body).value()["reply"], kind) + '\n'};
+          }));
+        },
+        newest_field);
   }
 
   void log(const std::string& request, const std::string& fields) const {

@@ -4,7 +4,6 @@
 /// \file
 /// Sends HTTP requests with JSON bodies to a node, as commands, queries and messages.
 
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/service/http/call_parameters.hpp>
 #include <understudy/detail/service/http/entity_tags.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
@@ -54,8 +53,10 @@ public:
   json_calls(std::shared_ptr<const node_body> of, io_loop& loop, const service_description& api)
       : node_{std::move(of)}, post_{loop.executor()}, open_letter_port_{api.open_letter_port} {}
 
-  /// Sends a command or a query.
-  void call(const catalog_entry& entry, const http_request& asked, http_reply reply) {
+  /// Sends a command or a query. `newest_field` is the newest added field in bytes that the body
+  /// has in encoded form.
+  void call(const catalog_entry& entry, const http_request& asked, http_reply reply,
+            const std::string& newest_field = {}) {
     const bool is_query = entry.is == catalog_entry::sort::query;
     const bool is_retry = !is_query && may_be_retry(asked);
     call_parameters parameters{asked};
@@ -72,7 +73,8 @@ public:
       return reply(error_answer(good.error(), is_retry));
     const auto id = name.value_or(command_id{});
     const auto body = wire::address_request(entry.member, made.data);
-    responder to{entry.reply, std::move(made.newest), is_query, is_retry, hidden_in(entry)};
+    responder to{entry.reply, newest_field.empty() ? made.newest : newest_field, is_query, is_retry,
+                 hidden_in(entry)};
     send(
         is_query ? request_body{understudy::detail::query_for(body, how)}
                  : command{.session = id.session,
@@ -83,9 +85,7 @@ public:
         [to = std::move(to), how,
          reply = std::move(reply)](const expected<understudy::reply>& got) {
           // The session has stored the refusal, so it holds for all attempts with this number.
-          if (!got && got.error().code == errc::overloaded
-              && understudy::detail::is_lack_of_space(
-                  understudy::detail::cause_of(got.error().detail)))
+          if (!got && got.error().code == errc::overloaded && is_lack_of_space(got.error().cause))
             return reply(error_answer(got.error()));
           if (!got)
             return reply(to.refusal(got.error()));
@@ -170,12 +170,12 @@ private:
     }
 
     [[nodiscard]] http_answer refusal(failure why) const {
-      if (why.code == errc::version_not_in_use && !newest_field.empty())
-        why.detail = "'" + newest_field + "' is an added field: " + why.detail;
-      // A stored reply cannot change its text.
-      if (why.code == errc::version_not_in_use
-          && understudy::detail::cause_of(why.detail) == understudy::detail::cause::needs_kinds)
-        why.detail += " with nodectl finish-update";
+      const bool needs_kinds = why.cause == understudy::detail::cause::needs_kinds;
+      if ((why.code == errc::version_not_in_use || needs_kinds) && !newest_field.empty())
+        why = understudy::detail::wrapped(errc::version_not_in_use,
+                                          "'" + newest_field + "' is an added field: ", why);
+      if (why.code == errc::version_not_in_use && needs_kinds) // a stored text cannot change
+        understudy::detail::append_public(why, " with nodectl finish-update");
       return error_answer(why, is_retry);
     }
   };

@@ -4,7 +4,6 @@
 /// \file
 /// Routes the requests of both ports to one node.
 
-#include <understudy/detail/base/core/errors/public_text.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/runtime/observe/metric_check.hpp>
@@ -195,15 +194,17 @@ private:
       if (!draining_ && options_.is_ready && !options_.is_ready())
         why = "the application is not ready";
     });
-    node.body().note_service(draining_, thrown ? "is_ready has thrown: " + *thrown : why);
+    node.body().note_service(draining_, thrown
+                                            ? understudy::detail::partly_public(
+                                                  errc::busy, "is_ready has thrown", ": " + *thrown)
+                                            : public_failure(errc::busy, why));
   }
 
   [[nodiscard]] http_answer missing_route(bool is_retry) const {
     note_readiness();
     if (const auto now = node.status();
         !now.application_problem.empty()) // it may add the route yet
-      return error_answer("not_ready",
-                          understudy::detail::without_exception(now.application_problem), is_retry);
+      return error_answer("not_ready", now.public_application_problem, is_retry);
     if (may_lack_routes())
       return error_answer("not_ready", "the node is stopping", is_retry);
     return error_answer("no_such_route",

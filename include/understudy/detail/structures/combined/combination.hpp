@@ -8,7 +8,6 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
-#include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/structures/combined/carrier.hpp>
@@ -316,7 +315,7 @@ private:
             run.carried->verdicts = wire::encode(reply.verdicts);
             return wire::encode(reply);
           } catch (const refusal& refused) {
-            return error_of(refused);
+            return tl::unexpected{refused.why()};
           }
         });
   }
@@ -330,7 +329,8 @@ private:
     for (const auto& one : all.first(all.size() - 1))
       for_each_in(
           run.version,
-          [&, to = wire::split_address(command_group::without_mark(one)).member]<class Tag>(Tag) {
+          [&,
+           to = wire::split_address(command_group::part::in(one).command).member]<class Tag>(Tag) {
             if (to == Tag::number || to == wire::whole_machine)
               before.template keep<Tag>();
           });
@@ -354,10 +354,11 @@ private:
 
   /// Builds with and without a newer command give the same reason for its refusal.
   [[nodiscard]] static expected<void> apply_carried(const entry_run& run, const bytes& marked) {
-    const auto command = command_group::without_mark(marked);
+    const auto [command, must_be_met] = command_group::part::in(marked);
     if (since_in(command, run.protocol) > run.version)
-      return fail(errc::version_not_in_use,
-                  cause_text::newer_command + std::to_string(run.version));
+      return tl::unexpected{caused_by(cause::needs_switch, errc::version_not_in_use,
+                                      "it needs a newer version of the state machine than "
+                                          + std::to_string(run.version))};
     bytes report;
     expected<bytes> done;
     try {
@@ -371,8 +372,9 @@ private:
     // the result on the other nodes.
     if (!done && done.error().code == errc::undecodable)
       throw carried_failure{name_of(command), done.error().detail};
-    if (done && command.size() != marked.size() && is_unmet(command, *done))
-      return fail(errc::rejected, cause_text::unmet_condition + name_of(command));
+    if (done && must_be_met && is_unmet(command, *done))
+      return tl::unexpected{caused_by(cause::unmet_condition, errc::rejected,
+                                      "a bound or a condition is not met in " + name_of(command))};
     return std::move(done).map([&](bytes reply) {
       run.carried->applied.push_back({command, std::move(reply), std::move(report)});
     });
@@ -435,7 +437,7 @@ private:
   template <class Tag>
   [[nodiscard]] static expected<void> require(needed_versions needs, std::uint32_t version) {
     if (versions<Tag>::first_for(needs) > version)
-      return fail(errc::version_not_in_use, versions<Tag>::lack_of(needs, version));
+      return tl::unexpected{versions<Tag>::lack_of(needs, version)};
     return {};
   }
 
@@ -452,7 +454,7 @@ private:
       return reply;
     } catch (const refusal& refused) {
       all.undo(refused);
-      return error_of(refused);
+      return tl::unexpected{refused.why()};
     }
   }
 

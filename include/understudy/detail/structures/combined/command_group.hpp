@@ -29,25 +29,30 @@ inline constexpr std::size_t commands_max = 100;
   return all.empty() ? bytes{} : all.front();
 }
 
-/// Marks a command whose condition must be met, from version 6 of `mailboxes` on. The mark is a
-/// group of one command.
-[[nodiscard]] inline bytes with_condition(const bytes& command) {
-  return wire::address_request(address, wire::encode(std::vector{command}));
-}
-
 /// Returns the commands of a group, or none for any other bytes.
 [[nodiscard]] inline std::vector<bytes> parts_of(const bytes& carried) {
-  const auto part = wire::split_address(carried);
-  return part.member == address
-             ? wire::decode<std::vector<bytes>>(part.body.view()).value_or(std::vector<bytes>{})
+  const auto whole = wire::split_address(carried);
+  return whole.member == address
+             ? wire::decode<std::vector<bytes>>(whole.body.view()).value_or(std::vector<bytes>{})
              : std::vector<bytes>{};
 }
 
-/// Reverses `with_condition`. Any other command keeps its bytes.
-[[nodiscard]] inline bytes without_mark(const bytes& command) {
-  const auto all = parts_of(command);
-  return all.size() == 1 ? all.front() : command;
-}
+/// A carried command. From version 6 of `mailboxes` on, a group of one command stands for a
+/// command that `must_be_met`.
+struct part {
+  bytes command = {};
+  bool must_be_met = false; ///< it fails if a bound or a condition is not met
+
+  [[nodiscard]] static part in(const bytes& encoded) {
+    const auto all = parts_of(encoded);
+    return all.size() == 1 ? part{all.front(), true} : part{encoded};
+  }
+
+  [[nodiscard]] bytes encode() const {
+    return must_be_met ? wire::address_request(address, wire::encode(std::vector{command}))
+                       : command;
+  }
+};
 
 /// Returns at least one command. A malformed group counts as a single unknown command.
 [[nodiscard]] inline std::vector<bytes> split_marked(const bytes& carried) {
@@ -59,7 +64,7 @@ inline constexpr std::size_t commands_max = 100;
 [[nodiscard]] inline std::vector<bytes> split(const bytes& carried) {
   auto all = split_marked(carried);
   for (auto& one : all)
-    one = without_mark(one);
+    one = part::in(one).command;
   return all;
 }
 

@@ -184,12 +184,10 @@ private:
                  const std::function<void(bool)>& then) {
       awaited_ = what.front().name;
       report(handler_step::waits);
-      terms.run = mail::retry_terms::of_run(start_.number.value).run();
+      terms.run = mail::run_terms::of(start_.number.value).number;
       terms.seen = journal_.take().value();
       in_.sender.add_inner(
-          letter_for(what),
-          {{work_.of, count}, work_.format >= 6 ? std::optional{terms} : std::nullopt},
-          in_.now() + 2 * handle_limit,
+          letter_for(what), {{work_.of, count}, terms}, in_.now() + 2 * handle_limit,
           [this, then, life = std::weak_ptr{life_}](const expected<bytes>& got) {
             if (!life.expired())
               after({}, [=, this] { on_reply(got ? errc::none : got.error().code, then); });
@@ -240,7 +238,7 @@ private:
           = journal_.replay(all_.world().read(mail::read_observation{work_.id, key}));
       const auto got = earlier.value_or(
           wire::encode(balance_in(all_.world().read(mail::read_states{{of}}).states.at(0))));
-      journal_.note(key, got);
+      journal_.note(key, got, work_.format);
       return wire::decode<int>(got->view()).value();
     }
 
@@ -292,7 +290,7 @@ private:
     void conclude(mail::timed_result what) {
       thread_ = nullptr;
       what.of = work_.of;
-      if (what.how != mail::ending::crashed && work_.format >= 6)
+      if (what.how != mail::ending::crashed)
         what.again = mail::retry_terms::of_run(start_.number.value);
       if (what.how == mail::ending::crashed || followers_.empty() || has_doubted_ || !in_.is_held()
           || in_.now() >= run_ends_)

@@ -64,7 +64,7 @@ struct test_state {
 struct updatable_mailboxes : structures::mailboxes {
   using mailboxes::apply;
 
-  [[nodiscard]] std::uint32_t format() const { return query(mail::take_timed{}, {}).format; }
+  [[nodiscard]] std::uint32_t format() const { return query(mail::take_guarded{}, {}).format; }
 
   mail::usage apply(const raise_version& what, const applied_at&) {
     mailboxes::use_version(std::max(format(), what.version));
@@ -78,7 +78,7 @@ struct updatable_mailboxes : structures::mailboxes {
           mailboxes::apply(one, at);
         });
       } catch (const refusal& refused) {
-        return fail(errc::rejected, refused.what());
+        return tl::unexpected{refused.why()};
       }
     });
   }
@@ -224,7 +224,9 @@ private:
   /// Returns false if the slot has moved, so that a later actor can have begun.
   [[nodiscard]] bool has_slot(const mail::attempt& of) const {
     return std::any_of(hosts_.rbegin(), hosts_.rend(), [&](auto host) {
-      return real_.query(mail::take_timed{{host, {}, 0}}, {}).slots.at(mail::slot_of(of.name)).token
+      return real_.query(mail::take_guarded{{mail::take{host, {}, 0}}}, {})
+                 .slots.at(mail::slot_of(of.name))
+                 .token
              == of.token;
     });
   }
@@ -232,7 +234,7 @@ private:
   // -- results ------------------------------------------------------------------------------------
 
   void follow(const mail::finish_submitting& what, const mail::finish_submitting::reply& reply) {
-    follow(what, static_cast<const mail::finish::reply&>(reply));
+    follow(what, mail::finish::reply{reply.verdicts});
   }
 
   /// Only a handler's own deferral has the message as its reply.
@@ -332,12 +334,10 @@ private:
     const auto& name = what.of.name;
     if (what.erases)
       drop_timer(name, {}, false);
-    for (auto one = what.timers.begin(); one != what.timers.end(); ++one) {
-      const auto& [key, body, delay] = *one;
+    for (const auto& [key, body, delay, period] : what.timers) {
       drop_timer(name, key, false);
       if (body)
-        accept({name, *body, delay}, key,
-               test_message::in(body->data).tick != 0 ? (++one)->delay : interval{0});
+        accept({name, *body, delay}, key, period);
     }
   }
 
@@ -385,7 +385,8 @@ private:
     one.keeps_order = false;
     if (!waits_for_space)
       one.earliest = one.resumes = {};
-    if (is_second_death(understudy::detail::cause_of(what.reason)) && real_.format() == 5)
+    if (is_second_death(understudy::detail::old_texts::read(errc::none, what.reason).cause)
+        && real_.format() == 5)
       one.timer.clear();
     return key;
   }

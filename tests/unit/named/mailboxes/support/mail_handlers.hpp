@@ -201,7 +201,7 @@ private:
     };
     on_fault(*self); // the wait can exceed `handle_limit`
     count("repeated inner requests", self->work.failures > 0 ? 1 : 0);
-    self->in->sender.add_inner({to, {wire::encode(what)}}, {{self->work.of}},
+    self->in->sender.add_inner({to, {wire::encode(what)}}, {{self->work.of}, {.may_stay = true}},
                                self->in->now() + random().between(20ms, 800ms),
                                [take, weak = std::weak_ptr{self}](const expected<bytes>& got) {
                                  after(weak, {}, std::bind_front(take, got));
@@ -262,7 +262,7 @@ private:
       else
         done.timers.push_back({key, mail::payload{wire::encode(what)}, delay});
       if (done.timers.back().body && what.tick != 0)
-        done.timers.push_back({key, {}, random().between(20ms, 250ms)});
+        done.timers.back().period = random().between(20ms, 250ms);
     }
     if (sets_deadly_timer(self.start.name) && !is_stopped()) {
       auto what = next_message(number_of(self));

@@ -149,17 +149,16 @@ private:
 
   private:
     template <class Query> [[nodiscard]] static bool is(const request_body& what) {
-      static const auto tag = encode_query<structures::mailboxes>(Query{}).text().front();
+      constexpr auto tag = detail::queries_traits<structures::mailboxes>::position<Query>;
       const auto* asked = std::get_if<query>(&what);
-      return asked && asked->body.text().front() == tag;
+      return asked && wire::split_request(asked->body.view()).value().tag == tag;
     }
 
     [[nodiscard]] static bool checks_contact(const request_body& what) {
-      static const std::string tags{
-          encode_command<structures::mailboxes>(mail::introduce{}).text().front(),
-          encode_command<structures::mailboxes>(mail::enlist{}).text().front()};
+      static const auto tag
+          = encode_command<structures::mailboxes>(mail::introduce{}).text().front();
       if (const auto* written = std::get_if<command>(&what))
-        return tags.find(written->body.text().front()) != std::string::npos;
+        return written->body.text().front() == tag;
       return is<mail::take_guarded>(what)
              && std::get<query>(what).at_least == detail::only_at_leader;
     }
@@ -235,13 +234,12 @@ private:
     });
   }
 
-  /// A real host joins only a cluster whose `mailboxes` it serves.
+  /// A real cluster accepts no command before the raise of its old data.
   void await_switch(interval deadline, const std::function<void()>& join, const taker& refuse) {
-    const auto what
-        = encode_query<structures::mailboxes>(structures::detail::host_protocol::version_probe());
+    const auto what = encode_query<structures::mailboxes>(mail::take_guarded{});
     call(query{what}, deadline, [join, refuse](const expected<reply>& got, instant time) {
       const auto found = got.map(&reply::body).and_then(decode_reply<mail::take_guarded>);
-      if (found && structures::detail::host_protocol::is_hosted(*found))
+      if (found && found->format >= 6)
         join();
       else
         refuse(fail(errc::busy), time);

@@ -85,7 +85,7 @@ public:
                        .members = {{.id = leader, .durable = is_durable}},
                        .voters = {leader, all.at(0), all.at(1)}};
     next.machine_version = structures::mailboxes::machine_version;
-    next.protocol_version = format_ >= 6 ? protocol_newest : protocol_oldest;
+    next.protocol_version = format_ >= 7 ? protocol_newest : protocol_oldest;
     for (const auto id : all)
       next.members.push_back({.id = id, .durable = is_durable});
     view_.committed = view_.newest = {{1}, std::make_shared<const configuration>(std::move(next))};

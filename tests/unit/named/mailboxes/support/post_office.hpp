@@ -24,6 +24,12 @@ inline mail::payload text(const std::string& content) {
   return {bytes{content}};
 }
 
+/// Returns the reply to a host's query for work.
+inline mail::take_guarded::reply work_in(const structures::mailboxes& boxes, const mail::take& what,
+                                         const read_at& at = {}) {
+  return boxes.query(mail::take_guarded{{what}}, at);
+}
+
 struct post_office : stepped<structures::mailboxes> {
   static constexpr interval lease = std::chrono::seconds{10};
 
@@ -32,7 +38,8 @@ struct post_office : stepped<structures::mailboxes> {
   }
   [[nodiscard]] mail::usage usage() const { return ask(mail::get_usage{}); }
   [[nodiscard]] std::vector<mail::timed_work> work() const {
-    return ask(mail::take_timed{{host}}).first;
+    const auto all = work_in(machine, {host}, {now.index, now.stamp}).first;
+    return {all.begin(), all.end()};
   }
 
   /// Also checks that a snapshot keeps the derived sizes.

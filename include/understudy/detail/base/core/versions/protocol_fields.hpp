@@ -20,7 +20,7 @@
 /// - A request or an entry has the oldest version that holds all its values, and a mark with that
 ///   version precedes it.
 /// - A reply is followed by a layer with these fields, which older clients skip.
-/// - In a snapshot, the structure selects the version with `select_protocol`.
+/// - In a snapshot, the structure selects the version with a `protocol_scope`.
 ///
 /// The leader refuses a marked command until the cluster uses its version. A reply is stored, so
 /// `apply` may set its fields only from that version on.
@@ -49,5 +49,26 @@ void added_in_protocol(Archive& archive, Fields&... fields) {
   if (target)
     (*target)(fields...);
 }
+
+/// Selects the fields up to `protocol` for the values that `archive` takes while this exists.
+template <class Archive> class protocol_scope {
+public:
+  protocol_scope(Archive& archive, std::uint32_t protocol)
+      : archive_{archive}, outer_{select(archive, protocol)} {}
+  protocol_scope(const protocol_scope&) = delete;
+  protocol_scope& operator=(const protocol_scope&) = delete;
+  ~protocol_scope() { select(archive_, outer_); }
+
+private:
+  static std::uint32_t select([[maybe_unused]] Archive& in, std::uint32_t protocol) {
+    if constexpr (requires { in.select_protocol(protocol); })
+      return in.select_protocol(protocol);
+    else
+      return protocol;
+  }
+
+  Archive& archive_;
+  std::uint32_t outer_;
+};
 
 } // namespace understudy::detail

@@ -376,7 +376,8 @@ private:
   void answer(member_id to, ticket id, expected<log_index> outcome, monitor_context& s) {
     if (!outcome)
       s.note(decision::instruction, to,
-             "request of " + s.label(to) + " refused: " + outcome.error().detail);
+             "request of " + s.label(to)
+                 + " refused: " + detail::published(outcome.error()).public_text);
     if (done_.size() == orders_max)
       done_.pop_front();
     done_.push_back({to, id, std::move(outcome)});

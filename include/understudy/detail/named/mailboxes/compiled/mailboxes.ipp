@@ -4,14 +4,14 @@
 /// \file
 /// Defines the commands, queries and deadlines of `mailboxes`.
 
-#include <understudy/detail/base/core/errors/causes.hpp>
-#include <understudy/detail/base/core/errors/passing_refusal.hpp>
+#include <understudy/detail/base/core/errors/old_texts.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/mailboxes/host_rules.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
 #include <understudy/detail/named/mailboxes/kind_census.hpp>
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/detail/named/mailboxes/name_rules.hpp>
+#include <understudy/detail/named/mailboxes/old/replies.hpp>
 #include <understudy/detail/named/mailboxes/repair_rules.hpp>
 #include <understudy/detail/named/mailboxes/run_rules.hpp>
 #include <understudy/detail/named/mailboxes/send_rules.hpp>
@@ -73,10 +73,8 @@ UNDERSTUDY_SEAM void mailboxes::use_version(std::uint32_t version) {
 
 UNDERSTUDY_SEAM mail::message_number mailboxes::apply(const mail::letter& c, const applied_at& at) {
   const auto id = detail::accept_message(all_, {c}, at);
-  if (!id && id.error().code == errc::overloaded)
-    throw understudy::detail::passing_refusal{id.error().detail};
   if (!id)
-    refuse(id.error().detail);
+    throw refusal{id.error()};
   return *id;
 }
 
@@ -136,9 +134,11 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::join& c, const applie
   if (const auto token = apply(mail::renew{c.host, c.lease}, at); token.value != 0)
     return token;
   if (c.version < all_.version)
-    refuse("the host knows version " + std::to_string(c.version)
-           + understudy::detail::cause_text::kinds_use + std::to_string(all_.version)
-           + " is in use");
+    throw refusal{detail::caused_by(detail::cause::host_too_old, errc::rejected,
+                                    "the host knows version " + std::to_string(c.version)
+                                        + " of the kinds, but version "
+                                        + std::to_string(all_.version) + " is in use",
+                                    all_.version)};
   if (all_.slots.hosts().size() >= mail::slot_count)
     refuse("there are already " + std::to_string(mail::slot_count) + " hosts");
   if (all_.is_new())
@@ -229,7 +229,7 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
   mail::read_layouts::reply found{all_.layouts.recorded(), all_.format >= 4};
   if (!found.can_record || all_.is_new())
     return found;
-  detail::kind_census census{all_.version};
+  auto& census = found.census = {all_.version};
   for (auto next = all_.states.begin();
        next != all_.states.end() && census.kinds.size() < detail::layout_table::kinds_max;) {
     const auto kind = std::string{mail::kind_in(next->first)};
@@ -243,7 +243,7 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
   if (all_.layouts.visit_votes(all_.version, count) < all_.slots.hosts().size())
     for (auto& [kind, one] : census.kinds) // a host has all until it has declared its kinds
       one.add_host(UINT16_MAX);
-  found.recorded[detail::kind_census::row].types = wire::encode(census);
+  detail::old_replies::add_census_row(found);
   return found;
 }
 
@@ -271,7 +271,7 @@ UNDERSTUDY_SEAM mail::finish::reply mailboxes::apply(const mail::finish_timed& c
 
 UNDERSTUDY_SEAM mailboxes::carrier::reply mailboxes::apply(const carrier& c, const applied_at& at) {
   return apply_carrier(c, at, [](std::span<const bytes>) -> expected<void> {
-    return fail(errc::rejected, "the mailboxes must be a member of a combined machine");
+    return fail_publicly(errc::rejected, "the mailboxes must be a member of a combined machine");
   });
 }
 
@@ -286,7 +286,11 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
               ? apply_carried(understudy::detail::command_group::split_marked(submitted))
               : apply_carried({&submitted, 1});
     if (!done)
-      reply.refusals.back() = all_.cut_reason(done.error().detail);
+      reply.refusals.back()
+          = all_.cut_reason(understudy::detail::old_texts::write_result(done.error()));
+    if (!done && all_.format >= mail::reasons_since)
+      reply.reasons[reply.refusals.size() - 1]
+          = wire::encode_reason(mail::with_cut_texts(done.error()));
     return done.has_value();
   };
   const detail::result_submitter without_command;
@@ -319,38 +323,12 @@ UNDERSTUDY_SEAM void mailboxes::forget_lost_history(const applied_at& at) {
   detail::outdate_hosts(all_, at);
 }
 
-UNDERSTUDY_SEAM mail::take::reply mailboxes::query(const mail::take& q) const {
-  auto found = detail::work_finder::find(all_, q, 1, {});
-  return {std::move(found.slots),
-          {found.first.begin(), found.first.end()},
-          found.seen,
-          found.has_more,
-          found.version};
-}
-
-UNDERSTUDY_SEAM mail::take_timed::reply mailboxes::query(const mail::take_timed& q,
-                                                         const read_at& at) const {
-  auto found = detail::work_finder::find(all_, q, 2, at.stamp);
-  return {std::move(found.slots),
-          {found.first.begin(), found.first.end()},
-          found.seen,
-          found.has_more,
-          found.version,
-          found.format,
-          std::move(found.contested)};
-}
-
-UNDERSTUDY_SEAM mail::take_full::reply mailboxes::query(const mail::take_full& q,
-                                                        const read_at& at) const {
-  return detail::work_finder::find(all_, q, 4, at.stamp);
-}
-
 UNDERSTUDY_SEAM mail::take_guarded::reply mailboxes::query(const mail::take_guarded& q,
                                                            const read_at& at) const {
-  auto found = detail::work_finder::find(all_, q, 5, at.stamp);
+  auto found = detail::work_finder::find(all_, q, at.stamp);
   found.replaced_through = all_.replaced.read(q.replaced_through, found.replaced);
-  if (!found.callers.empty() || !found.followers.empty())
-    found.replaced_through |= found.more_follows;
+  if (!q.knows_fields)
+    detail::old_replies::mark_work(found);
   return found;
 }
 
@@ -391,13 +369,17 @@ UNDERSTUDY_SEAM mail::erase_many::reply mailboxes::apply(const erase_many& c,
 
 UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at&) {
   if (all_.slots.hosts().empty())
-    refuse(understudy::detail::cause_text::no_host_knows + std::to_string(c.version)
-           + understudy::detail::cause_text::of_kinds);
+    throw refusal{detail::caused_by(detail::cause::no_host_knows, errc::rejected,
+                                    "no host runs that knows version " + std::to_string(c.version)
+                                        + " of the kinds",
+                                    c.version)};
   for (const auto& [id, host] : all_.slots.hosts())
     if (host.version < c.version) {
       const auto label = all_.takeovers.of(id).origin.label; // always empty in version 1
-      refuse(understudy::detail::cause_text::old_host_runs + std::to_string(host.version)
-             + understudy::detail::cause_text::of_kinds + (label.empty() ? "" : ": " + label));
+      throw refusal{detail::caused_by(detail::cause::old_host_runs, errc::rejected,
+                                      "a host knows only version " + std::to_string(host.version)
+                                          + " of the kinds" + (label.empty() ? "" : ": " + label),
+                                      host.version)};
     }
   all_.version = std::max(all_.version, c.version);
   return query(get_usage{});
@@ -521,7 +503,8 @@ UNDERSTUDY_SEAM mail::list_aside::reply mailboxes::query(const list_aside& q) co
   const auto& all = all_.messages.aside();
   for (auto i = all.upper_bound(q.after); i != all.end() && !space.is_full(); ++i) {
     const auto& what = i->second.message.what;
-    found.items.push_back({i->first, what.to, what.body, i->second.reason});
+    found.items.push_back({i->first, what.to, what.body, i->second.reason,
+                           all_.messages.has_ended_hosts(what.to, i->first)});
     space.add(what.size() + i->second.reason.size());
   }
   return found;

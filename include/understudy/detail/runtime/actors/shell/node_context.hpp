@@ -41,11 +41,11 @@ struct node_context {
   /// its version to its host.
   void reword(failure& why) const {
     detail::explain_unknown_query(why);
-    if (!kind || detail::cause_in(why.detail).version == 0)
+    if (!kind || why.version == 0)
       return;
     const auto first
         = kind->common_from == 0 && board.service_version() > 0 ? 1 : kind->common_from;
-    why.detail = detail::in_service_terms(why.detail, first);
+    detail::use_service_terms(why, first);
   }
 
   const member_id self;
