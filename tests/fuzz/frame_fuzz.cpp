@@ -25,12 +25,15 @@ void use(const frame& f) {
       std::abort(); // a decoded hello must survive a round trip
     return;
   }
-  const auto read = decode(f);
-  if (!read)
-    return;
-  const auto again = decode(encode(*read));
-  if (!again || encode(*again) != encode(*read))
-    std::abort();
+  for (auto version = version_min; version <= version_max; ++version) {
+    const auto read = decode(f, version);
+    if (!read)
+      continue;
+    const auto written = encode(*read, version);
+    const auto again = decode(written, version);
+    if (!again || encode(*again, version) != written)
+      std::abort();
+  }
 }
 
 } // namespace

@@ -49,7 +49,7 @@ struct member_report {
   std::optional<reported_forecast> forecast = {}; ///< from the leader, on request
   std::vector<std::string> remarks = {};
   std::uint64_t named_slots = 0; ///< as in `node_status`
-  log_index keeps_after = {};    ///< as in `core_counters`, from `purges_since` on
+  log_index keeps_after = {};    ///< as in `core_counters`
   digest_sum state = {};         ///< at the newest comparison of the states
 };
 

@@ -6,7 +6,7 @@
 ///
 /// A message is a struct and a row of the table at the end of this file. Its `fields` lists the
 /// fields in the order of their encoding, which the files in tests/unit/cluster/protocol/golden
-/// pin. protocol/message_tails.hpp encodes the fields that later versions have added.
+/// pin. A new field goes into `added_in_protocol` (versions/protocol_fields.hpp).
 ///
 /// The driver identifies the sender by the connection, whatever a message claims (T6). No message
 /// contains a reading of the sender's clock. A deadline travels as the time that is left.
@@ -26,11 +26,10 @@
 #include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/members/member_place.hpp>
 #include <understudy/detail/base/core/tools/flat_variant.hpp>
+#include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 
-#include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -98,46 +97,20 @@ struct append_reply {
   bool accepted = false;
   log_index match = {}; ///< accepted: the log equals the leader's up to here, durably
   /// If refused: a position at which the logs may agree. If accepted: the position up to which the
-  /// logs are equal, which is beyond `match` if the disk is full. Or else a hint from below.
+  /// logs are equal, which is beyond `match` if the disk is full.
   log_position hint = {};
   generation stream = {};
   generation attempt = {};
   generation read_round = {};
   bool unfit = false; ///< the sender's state machine has stopped: it should not lead or get a seat
-
-  /// Returns the hint of a sender that is loading its data, and so should not lead yet. No log has
-  /// this position, and leaders of older releases ignore it.
-  [[nodiscard]] log_position loading_hint() const { return {{}, term}; }
-  /// Returns the hint of a sender that is loading because it reads or writes a snapshot.
-  [[nodiscard]] log_position busy_hint() const { return {{}, term.next()}; }
-  /// Returns the hint of a sender whose syncs take `time`, which is at least a millisecond.
-  [[nodiscard]] log_position sync_hint(interval time) const {
-    return {{}, {term.next().value + static_cast<std::uint64_t>(time / hinted_unit)}};
-  }
-  /// Returns the time in a `sync_hint`, or 0 for any other hint.
-  [[nodiscard]] interval hinted_sync_time() const {
-    if (hint.index != log_index{} || hint.term <= term.next())
-      return interval{0};
-    const auto units = std::min<std::uint64_t>(hint.term.value - term.next().value, INT32_MAX);
-    return hinted_unit * static_cast<std::int64_t>(units);
-  }
-
-  /// Returns the hint of a sender whose log is in its reserve. No log has this position either.
-  [[nodiscard]] static log_position space_hint(log_space space) {
-    return {{1}, {UINT64_MAX - static_cast<std::uint64_t>(space)}};
-  }
-  /// Returns the value in a `space_hint`, or `ample` for any other hint.
-  [[nodiscard]] log_space hinted_space() const {
-    for (const auto space : {log_space::reserve, log_space::scarce})
-      if (hint == space_hint(space))
-        return space;
-    return log_space::ample;
-  }
-
-  static constexpr interval hinted_unit = std::chrono::milliseconds{1};
+  bool loading = false;  ///< the sender is loading its data, and so should not lead yet
+  bool busy = false;     ///< the sender is loading because it reads or writes a snapshot
+  interval sync_time{0}; ///< of a slow disk. A sender that is loading leaves it out
+  log_space space = log_space::ample; ///< a sender that is loading or slow leaves it out
 
   void fields(auto visit) {
     visit(term, accepted, match, hint, stream, attempt, read_round, unfit);
+    detail::added_in_protocol<13>(visit, loading, busy, sync_time, space);
   }
 };
 
@@ -239,6 +212,7 @@ struct pull_reply {
 
   void fields(auto visit) {
     visit(ask, verdict, previous, entries, commit, chunk, term, leader, leader_silent);
+    detail::added_in_protocol<13>(visit, trails);
   }
 };
 
@@ -261,7 +235,10 @@ struct census_reply {
   log_index committed = {}; ///< index of the sender's committed configuration; 0: none yet
   log_index applied = {};   ///< the last entry that the sender has applied; 0: it does not lead
 
-  void fields(auto visit) { visit(cluster, members, leader, leader_address, founding, committed); }
+  void fields(auto visit) {
+    visit(cluster, members, leader, leader_address, founding, committed);
+    detail::added_in_protocol<13>(visit, applied);
+  }
 };
 
 /// Asks the leader to append a new incarnation to the roster. Idempotent (B12).
@@ -272,7 +249,10 @@ struct enter_request {
   /// forgotten later departures cannot tell a new request from a departed member's delayed request.
   log_index since = {};
 
-  void fields(auto visit) { visit(cluster, newcomer, since); }
+  void fields(auto visit) {
+    visit(cluster, newcomer, since);
+    detail::added_in_protocol<13>(visit, newcomer.zone);
+  }
 };
 
 /// The reply to `enter_request`. On success the roster shows the count and the newcomer's rank.
@@ -297,7 +277,10 @@ struct founding_report {
   placed_configuration first = {}; ///< that configuration, unless the receiver has it
   bool bootstraps = false;         ///< an operator has requested the bootstrap; not durable
 
-  void fields(auto visit) { visit(expect, seen, self, claims, vote, stored, first); }
+  void fields(auto visit) {
+    visit(expect, seen, self, claims, vote, stored, first);
+    detail::added_in_protocol<13>(visit, self.zone, bootstraps);
+  }
 };
 
 /// The state of a node that knows no cluster, and waits for a node to restore a backup.
@@ -328,7 +311,7 @@ struct seat_request {
 struct presence {
   std::vector<member_id> unheard = {}; ///< the voters from which this voter receives nothing
 
-  void fields(auto visit) { visit(); }
+  void fields(auto visit) { detail::added_in_protocol<13>(visit, unheard); }
 };
 
 /// An admin request from a member's monitor to the leader.
@@ -353,7 +336,10 @@ struct digest_report {
   std::vector<digest_sum> sums = {}; ///< by index
   digest_sum state = {};             ///< in place of the sums: see `state_digested`
 
-  void fields(auto visit) { visit(is_reply, sums); }
+  void fields(auto visit) {
+    visit(is_reply, sums);
+    detail::added_in_protocol<13>(visit, state);
+  }
 };
 
 /// A message between the leader and a member that cannot reach it

@@ -377,7 +377,7 @@ struct digest_state {
   std::function<void(wire::output_archive&)> write = {};
 };
 
-/// The digest of the state at an entry with `settle::compare_states`.
+/// The digest of the state at an entry `compare_states`.
 struct state_digested {
   digest_sum state = {};
 };
@@ -457,6 +457,8 @@ struct ask_replica {
   interval quiet_for{0}; ///< maximum time to hold back a reply that `lacks_news`
   instant expires = instant::max(); ///< the caller stops waiting, so the query need not run
   detail::http_caller http = {};
+  query_kind kind = query_kind::application;
+  wire::watch_request watch = {};
 };
 
 /// The reply to `ask_replica`, with the index that the replica had applied.

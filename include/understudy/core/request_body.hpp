@@ -44,7 +44,36 @@ enum class call_lane : std::uint8_t {
 
 } // namespace detail
 
-/// A read-only request to the state machine.
+namespace wire {
+
+/// Default size of a reply to a watcher, and its maximum on a connection.
+inline constexpr std::uint64_t watch_reply_bytes = 1 << 20;
+
+/// Requests the changes from an index on (wire/watch.hpp).
+struct watch_request {
+  log_index from = {};
+  interval wait{0};                            ///< maximum time to hold the request
+  std::uint64_t bytes_max = watch_reply_bytes; ///< size after which the reply gets no more changes
+  std::uint64_t received = 0; ///< bytes that the watcher has of the change at `from`
+
+  friend bool operator==(const watch_request&, const watch_request&) = default;
+
+  template <class Archive> void serialize(Archive& archive) {
+    archive(from, wait, bytes_max, received);
+  }
+};
+
+} // namespace wire
+
+/// The subject of a query. Only the first kind has a body, and reaches the state machine.
+enum class query_kind : std::uint8_t {
+  application = 0,
+  watch = 1,      ///< the changes that `query::watch` names
+  barrier = 2,    ///< only waits until its index is applied
+  read_index = 3, ///< the leader's read index
+};
+
+/// A read-only request.
 ///
 /// With `session`, `age_max` is the time for which a replica may hold back a reply that
 /// `lacks_news` (replica/quiet_queries.hpp).
@@ -53,13 +82,16 @@ struct query {
   enum consistency consistency = consistency::linearizable;
   log_index at_least = {}; ///< for `session`: the commit token of the caller's newest write
   interval age_max{0};     ///< for `local`: refuse older data with `stale`; 0: no limit
+  query_kind kind = query_kind::application;
+  wire::watch_request watch = {};
 
   friend bool operator==(const query&, const query&) = default;
 };
 
 /// The kinds of request that a node takes.
 using request_body = std::variant<command, query, open_session, close_session, settle,
-                                  resume_session, keep_session>;
+                                  resume_session, keep_session, detail::purge_history,
+                                  detail::compare_states, detail::restart_sums>;
 
 /// The result of a successful request.
 struct reply {

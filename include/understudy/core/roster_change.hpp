@@ -7,6 +7,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 
 #include <cstdint>
@@ -51,7 +52,10 @@ struct pin_member {
   bool pinned = true;
   bool is_temporary = false; ///< prepares a leave, so the node enters again without this pin
 
-  void fields(auto visit) { visit(who, pinned); }
+  void fields(auto visit) {
+    visit(who, pinned);
+    detail::added_in_protocol<13>(visit, is_temporary);
+  }
 };
 
 /// Removes a member that does not vote from the roster.

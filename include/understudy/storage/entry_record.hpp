@@ -7,43 +7,26 @@
 /// | bytes | content |
 /// | --- | --- |
 /// | 0-23 | index, term, log time in nanoseconds |
-/// | 24 | `content_tag` |
+/// | 24 | the kind of the content, plus 1 |
 /// | 25-31 | zero |
-/// | 32- | a command: session, number, answered_below, and the body; else as encoded by wire/ |
-///
-/// The layout of a content never changes. A new layout gets a new `content_tag`, and the old layout
-/// stays readable.
+/// | 32- | a command: session, number, answered_below, and the body; else wire/entry_content.hpp |
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
+#include <understudy/detail/base/wire/entry_content.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <span>
 #include <string>
-#include <type_traits>
 #include <utility>
 #include <variant>
 
 namespace understudy::storage {
-
-/// Part of the format: never reused.
-enum class content_tag : std::uint8_t {
-  no_op = 1,
-  command = 2,
-  configuration = 3,
-  open_session = 4,
-  close_session = 5,
-  settle = 6,
-  expire_sessions = 7,
-  resume_session = 8,
-  keep_session = 9,
-};
 
 namespace detail {
 inline constexpr std::size_t entry_head_bytes = 32;
@@ -54,8 +37,10 @@ inline constexpr std::size_t command_head_bytes = entry_head_bytes + 24;
 /// outlive this object.
 class entry_record {
 public:
-  explicit entry_record(const entry& e) : entry_{&e} {
-    std::visit([this](const auto& content) { take(content); }, *e.what);
+  explicit entry_record(const entry& e) : entry_{&e}, command_{e.as<command>()} {
+    if (command_ == nullptr)
+      encoded_ = understudy::detail::encode_content(*e.what);
+    tail_ = (command_ != nullptr ? command_->body : encoded_.body).view();
   }
 
   [[nodiscard]] std::size_t size_bytes() const { return head_bytes() + tail_.size(); }
@@ -65,7 +50,7 @@ public:
     put(to, entry_->index.value);
     put(to + 8, entry_->term.value);
     put(to + 16, static_cast<std::uint64_t>(entry_->stamp.since_founding.count()));
-    put(to + 24, static_cast<std::uint64_t>(tag_));
+    put(to + 24, std::uint64_t{encoded_.kind} + 1);
     if (command_ != nullptr) {
       put(to + 32, command_->session.value);
       put(to + 40, command_->number.value);
@@ -79,33 +64,10 @@ private:
     return command_ != nullptr ? detail::command_head_bytes : detail::entry_head_bytes;
   }
 
-  void take(const no_op&) { tag_ = content_tag::no_op; }
-  void take(const open_session&) { tag_ = content_tag::open_session; }
-  void take(const expire_sessions&) { tag_ = content_tag::expire_sessions; }
-  void take(const close_session& c) { encode(content_tag::close_session, c.session); }
-  void take(const settle& s) { encode(content_tag::settle, s.session, s.number); }
-  void take(const resume_session& r) {
-    encode(content_tag::resume_session, r.session, r.successor);
-  }
-  void take(const keep_session& k) { encode(content_tag::keep_session, k.session, k.expiry); }
-  void take(const configuration_ptr& c) { encode(content_tag::configuration, *c); }
-  void take(const command& c) {
-    tag_ = content_tag::command;
-    command_ = &c;
-    tail_ = c.body.view();
-  }
-
-  template <class... Parts> void encode(content_tag which, const Parts&... parts) {
-    tag_ = which;
-    encoded_ = wire::encode(parts...);
-    tail_ = encoded_.view();
-  }
-
   const entry* entry_;
-  content_tag tag_ = {};
-  const command* command_ = nullptr; ///< null if the entry is not a command
+  const command* command_; ///< null if the entry is not a command
+  understudy::detail::encoded_content encoded_{understudy::detail::command_kind};
   std::span<const std::byte> tail_;
-  bytes encoded_; ///< the data of `tail_`, unless the entry owns it
 };
 
 namespace detail {
@@ -122,55 +84,23 @@ namespace detail {
                  .body = from.part(command_head_bytes, from.size())};
 }
 
-/// Decodes a content that consists of `parts`, and fails if there are more bytes.
-template <class T, class... Parts>
-[[nodiscard]] expected<payload> content_of(std::span<const std::byte> from, const char* name,
-                                           Parts T::*... parts) {
-  T content;
-  if constexpr (sizeof...(Parts) > 0) {
-    if (auto done = wire::decode_into(from, name, content.*parts...); !done)
-      return tl::unexpected<failure>{std::move(done.error())};
-  } else if (!from.empty()) {
-    return fail(errc::undecodable, std::string{name} + ": must be empty, but has "
-                                       + std::to_string(from.size()) + " bytes");
-  }
-  return content;
-}
-
-[[nodiscard]] inline expected<payload> configuration_from(std::span<const std::byte> from) {
-  auto read = std::make_shared<configuration>();
-  if (auto done = wire::decode_into(from, "configuration", *read); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
-  return configuration_ptr{std::move(read)};
-}
-
 [[nodiscard]] inline tl::unexpected<failure> unknown_kind(std::uint64_t kind) {
   return fail(errc::undecodable, "an entry has the unknown kind " + std::to_string(kind));
 }
 
-[[nodiscard]] inline expected<payload> content_from(content_tag tag, const bytes& from) {
-  const auto rest = from.view().subspan(entry_head_bytes);
-  switch (tag) {
-  case content_tag::no_op:
-    return content_of<no_op>(rest, "no_op");
-  case content_tag::command:
+[[nodiscard]] inline expected<payload> content_from(std::uint64_t tag, const bytes& from) {
+  const auto kind = tag - 1;
+  if (kind == understudy::detail::command_kind)
     return command_from(from);
-  case content_tag::configuration:
-    return configuration_from(rest);
-  case content_tag::open_session:
-    return content_of<open_session>(rest, "open_session");
-  case content_tag::close_session:
-    return content_of(rest, "close_session", &close_session::session);
-  case content_tag::settle:
-    return content_of(rest, "settle", &settle::session, &settle::number);
-  case content_tag::expire_sessions:
-    return content_of<expire_sessions>(rest, "expire_sessions");
-  case content_tag::resume_session:
-    return content_of(rest, "resume_session", &resume_session::session, &resume_session::successor);
-  case content_tag::keep_session:
-    return content_of(rest, "keep_session", &keep_session::session, &keep_session::expiry);
-  }
-  return unknown_kind(static_cast<std::uint64_t>(tag));
+  if (kind > 0xff || kind % understudy::detail::marked_kind >= std::variant_size_v<payload>)
+    return unknown_kind(tag);
+  payload content;
+  const auto read = [&](wire::input_archive& rest) {
+    content = understudy::detail::read_content<payload>(rest, static_cast<std::uint8_t>(kind));
+  };
+  if (auto done = wire::read_all(from.view().subspan(entry_head_bytes), "entry", read); !done)
+    return tl::unexpected<failure>{std::move(done.error())};
+  return content;
 }
 
 } // namespace detail
@@ -183,9 +113,7 @@ template <class T, class... Parts>
                                        + " bytes, but needs at least "
                                        + std::to_string(detail::entry_head_bytes));
   const auto* at = from.view().data();
-  if (const auto kind = get<std::uint64_t>(at + 24); kind > 0xff)
-    return detail::unknown_kind(kind);
-  auto content = detail::content_from(static_cast<content_tag>(get<std::uint8_t>(at + 24)), from);
+  auto content = detail::content_from(get<std::uint64_t>(at + 24), from);
   if (!content)
     return tl::unexpected<failure>{std::move(content.error())};
   return entry{

@@ -178,9 +178,34 @@ TEST_CASE("T7: a peer of the previous release is served in its version") {
   end b{node(2), {}, side::acceptor};
   exchange(a, b);
   CHECK(b.it.version() == version_min);
-  CHECK(b.it.send(presence{}));
+  const auto all = protocol_samples::of_version_13();
+  for (const auto& m : all)
+    CHECK(b.it.send(encode(m)));
   exchange(a, b);
-  CHECK(a.messages.size() == 1);
+  REQUIRE(a.messages.size() == all.size());
+  for (std::size_t i = 0; i < all.size(); ++i)
+    CHECK(encode(a.messages[i]) == encode(all[i]));
+}
+
+TEST_CASE("only a node may request a purge, a comparison or a restart of the sums") {
+  const auto upkeep = protocol_samples::packed_in_version_12().at(7).get<requests>().batch;
+  const auto arrives = [](peer_role role, std::uint32_t version, const peer_message& what) {
+    end a{{.protocol_max = version, .role = role, .id = {1}}};
+    end b{node(2), {}, side::acceptor};
+    exchange(a, b);
+    REQUIRE(a.it.send(what));
+    exchange(a, b);
+    CHECK((b.over && b.over->code == errc::not_trusted) == b.messages.empty());
+    return !b.messages.empty();
+  };
+  for (const auto role : {peer_role::node, peer_role::client, peer_role::operator_})
+    for (const auto version : {version_min, version_max})
+      for (const auto& one : upkeep) {
+        const bool is_node = role == peer_role::node;
+        CHECK(arrives(role, version, requests{false, {{}, one}}) == is_node);
+        CHECK(arrives(role, version, requests{true, {one}}) == is_node);
+        CHECK(arrives(role, version, relayed_requests{true, {one}}) == is_node);
+      }
 }
 
 TEST_CASE("T7: a peer of an older release is refused, and the goodbye has the whole remedy") {
@@ -323,8 +348,8 @@ TEST_CASE("SEC3: a proof that is given back to whom it came from is none") {
   a.take_output();
   a.receive(on_the_wire({protocol::encode(mirror)}));
   const auto own_proof = a.take_output();
-  const auto starts = protocol::encode(start_report{}).body.size();
-  REQUIRE(own_proof.size() == 3 * frame_header_bytes + 32 + starts); // and its service
+  const auto rest = encode(service_report{}).body.size() + encode(start_report{}).body.size();
+  REQUIRE(own_proof.size() == 3 * frame_header_bytes + 32 + rest);
   a.receive(own_proof);
   CHECK(has_refused(a));
   // A reflected hello is refused too, because it has the receiver's own name.

@@ -80,13 +80,13 @@ TEST_CASE("both ends use the newest version that they have in common") {
 
 TEST_CASE("a refusal names the versions of both peers, and the process to update") {
   const hello own{.id = {1}};
-  const hello old{.protocol_min = 1, .protocol_max = 10, .id = {2}};
-  const hello future{.protocol_min = 13, .protocol_max = 14, .id = {3}};
+  const hello old{.protocol_min = 1, .protocol_max = 11, .id = {2}};
+  const hello future{.protocol_min = 14, .protocol_max = 15, .id = {3}};
   CHECK(agree(own, old).error().detail
-        == "the peer supports protocol versions 1 to 10, but this process 11 to 12: first update "
-           "the peer to understudy 0.10.0");
+        == "the peer supports protocol versions 1 to 11, but this process 12 to 13: first update "
+           "the peer to understudy 0.11.0");
   CHECK(agree(own, future).error().detail
-        == "the peer supports protocol versions 13 to 14, but this process 11 to 12: update this "
+        == "the peer supports protocol versions 14 to 15, but this process 12 to 13: update this "
            "process, and skip no release of understudy");
 }
 

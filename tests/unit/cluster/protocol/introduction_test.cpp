@@ -56,7 +56,7 @@ TEST_CASE("both peers have to send the name of the same service") {
   introduction b{node(2), side::acceptor, {.service = "stock"}};
   const auto by_a = *a.received(b.opening());
   REQUIRE(by_a.size() == 1);
-  CHECK(by_a[0] == frame{frame_kind::service, bytes{"stock"}});
+  CHECK(by_a[0] == encode(service_report{"stock"}));
   CHECK_FALSE(a.is_complete());
   CHECK(a.version() == 0);
   const auto by_b = *b.received(a.opening());
@@ -74,7 +74,7 @@ TEST_CASE("both peers have to send the name of the same service") {
   CHECK_FALSE(other.is_complete());
 }
 
-TEST_CASE("two nodes with kinds must share one, unless a peer is too old to send them") {
+TEST_CASE("two nodes with kinds must share one, in either version") {
   const auto meet = [](std::vector<std::string> kinds, std::uint32_t newest = protocol_newest) {
     auto hello_of_a = node(1);
     hello_of_a.protocol_max = newest;
@@ -86,14 +86,14 @@ TEST_CASE("two nodes with kinds must share one, unless a peer is too old to send
   CHECK(meet({"device"}).error().code == errc::service_mismatch);
   CHECK(meet({"device", "order"}));
   CHECK(meet({}));
-  CHECK(meet({"device"}, protocol_oldest));
+  CHECK_FALSE(meet({"device"}, protocol_oldest));
+  CHECK(meet({"device", "order"}, protocol_oldest));
 }
 
 TEST_CASE("an invalid service name is refused") {
   for (const auto& bad :
        {frame{frame_kind::ping, {}}, frame{frame_kind_of<requests>, bytes{"stock"}},
-        frame{frame_kind::service, bytes{"stock\n"}},
-        frame{frame_kind::service, bytes{std::string(256, 's')}}}) {
+        encode(service_report{"stock\n"}), encode(service_report{std::string(256, 's')})}) {
     introduction a{node(1), side::opener, {.service = "stock"}};
     REQUIRE(a.received(protocol::encode(node(2))));
     const auto refused = a.received(bad);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/base/wire/watch.hpp>
+#include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/cluster/protocol/introduction.hpp>
 #include <understudy/detail/cluster/protocol/message_codec.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
@@ -17,6 +17,7 @@
 #include <fstream>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -71,10 +72,11 @@ void check_golden(const std::string& name, const std::vector<frame>& samples) {
   }
 }
 
-void check_golden(const std::string& name, const std::vector<peer_message>& samples) {
+void check_golden(const std::string& name, const std::vector<peer_message>& samples,
+                  std::uint32_t version = 12) {
   std::vector<frame> frames;
   for (const auto& m : samples)
-    frames.push_back(encode(m));
+    frames.push_back(encode(m, version));
   check_golden(name, frames);
 }
 
@@ -131,7 +133,8 @@ TEST_CASE("the additions of version 3 keep their encoding") {
   introduction one{{.role = protocol::peer_role::client, .id = {1}},
                    security::side::opener,
                    {.service = "stock"}};
-  check_golden("version_3.txt", *one.received(protocol::encode(hello{.id = {2}})));
+  check_golden("version_3.txt",
+               *one.received(protocol::encode(hello{.protocol_max = 12, .id = {2}})));
 }
 
 TEST_CASE("the additions of version 4 keep their encoding") {
@@ -147,7 +150,7 @@ TEST_CASE("the additions of version 4 keep their encoding") {
       protocol::encode(shown), encode_verdict({errc::directory_copied, "a copy"}),
       protocol::encode(peer_news{.confirmed = {{{6}, {1}}, {81}}, .others = {known}})};
   for (const auto& m : protocol_samples::of_version_4())
-    samples.push_back(encode(m));
+    samples.push_back(encode(m, 12));
   check_golden("version_4.txt", samples);
   CHECK(decode_start_report(samples[0]) == shown);
   CHECK(decode_verdict(samples[1]).error() == failure{errc::directory_copied, "a copy"});
@@ -292,35 +295,28 @@ TEST_CASE("zones are refused in a configuration of an older version, and if they
   auto in = test_support::zoned("AB");
   in.protocol_version = 1;
   CHECK_FALSE(wire::decode<configuration>(wire::encode(in).view()));
-  CHECK_FALSE(decode({frame_kind_of<enter_request>, wire::encode(enter_request{}, std::string{})}));
+  CHECK_FALSE(
+      decode({frame_kind_of<enter_request>, wire::encode(enter_request{}, std::string{})}, 12));
 }
 
 TEST_CASE("a founder reports the request for a bootstrap after its zone, even an empty one") {
   for (const std::string zone : {"", "east"}) {
     const founding_report report{.self = {.id = {1}, .zone = zone}, .bootstraps = true};
     const auto body = wire::encode(report, zone, true);
-    const auto read = decode({frame_kind_of<founding_report>, body}).value();
+    const auto read = decode({frame_kind_of<founding_report>, body}, 12).value();
     CHECK(read.get<founding_report>().bootstraps);
     CHECK(there_and_back(report).bootstraps);
     CHECK(there_and_back(report).self.zone == zone);
   }
   CHECK_FALSE(
-      decode({frame_kind_of<founding_report>, wire::encode(founding_report{}, std::string{})}));
+      decode({frame_kind_of<founding_report>, wire::encode(founding_report{}, std::string{})}, 12));
 }
 
 TEST_CASE("the tails of version 7 keep their bytes") {
-  const request ordered{.id = {1}, .body = command{}, .follows = {2}};
-  const std::vector<peer_message> all{
-      pull_reply{.trails = interval{3}},
-      census_reply{.applied = {4}},
-      presence{{{5}}},
-      order_request{{6}, pin_member{.who = {7}, .is_temporary = true}},
-      relayed{.what = census_reply{.applied = {8}}},
-      requests{.batch = {ordered, {}}},
-      relayed_requests{.batch = {ordered}}};
+  const auto all = protocol_samples::tails_of_version_7();
   check_golden("version_7_tails.txt", all);
   for (const auto& m : all) {
-    const auto whole = protocol::encode(m);
+    const auto whole = protocol::encode(m, 12);
     const auto plain = m.visit([](const auto& one) { return wire::encode(one); });
     CHECK(whole.body.size() > plain.size());
   }
@@ -351,7 +347,7 @@ TEST_CASE("the layouts and the queries of version 9 keep their bytes") {
   roster.layout_votes = {{{1}, 3}};
   admitted.roster.content = std::make_shared<const configuration>(roster);
   const order_request vote{.what = declare_versions{{1}, declare_versions::of_layout, 1, layout}};
-  const requests reads{.batch = {{{4}, query{.body = bytes{wire::read_index_tag}}},
+  const requests reads{.batch = {{{4}, query{.kind = query_kind::read_index}},
                                  {{5}, query{.at_least = understudy::detail::only_at_leader}}}};
   check_golden("version_9.txt", std::vector<peer_message>{admitted, vote, reads});
   CHECK(*there_and_back(admitted).roster.content == roster);
@@ -360,6 +356,42 @@ TEST_CASE("the layouts and the queries of version 9 keep their bytes") {
 
 TEST_CASE("the message and the setting of version 10 keep their bytes") {
   check_golden("version_10.txt", protocol_samples::of_version_10());
+}
+
+TEST_CASE("the values that version 12 packs into other fields have the bytes of release 0.11.0") {
+  check_golden("version_12.txt", protocol_samples::packed_in_version_12());
+}
+
+TEST_CASE("the fields of version 13 keep their bytes") {
+  check_golden("version_13.txt", protocol_samples::of_version_13(), 13);
+  check_golden("version_13_service.txt", std::vector{encode(service_report{"stock", {1, 2}}, 13)});
+}
+
+TEST_CASE("no value is lost on a connection of either version") {
+  auto all = protocol_samples::all();
+  all.append_range(protocol_samples::of_version_13());
+  for (const std::uint32_t version : {12U, 13U})
+    for (const auto& m : all)
+      CHECK(line_of(encode(decode(encode(m, version), version).value())) == line_of(encode(m)));
+}
+
+TEST_CASE("the kinds of a node follow its service after a zero byte in version 12") {
+  using namespace std::string_view_literals;
+  CHECK(encode(service_report{"s", {1}}, 12).body.text() == "s\0\1\0\0\0"sv);
+}
+
+TEST_CASE("a query of the engine has no body, which a part could take for the whole query") {
+  CHECK_FALSE(decode(
+      encode(requests{.batch = {{{1}, query{.body = bytes{"x"}, .kind = query_kind::watch}}}})));
+  CHECK_FALSE(decode(encode(requests{.batch = {{{1}, query{.kind = query_kind{4}}}}})));
+}
+
+TEST_CASE("a truncated watch request of version 12 is an invalid query of the application") {
+  const query cut{.body = wire::encode(std::uint16_t{0x80}, log_index{1})};
+  const auto read = decode(encode(requests{.batch = {{{1}, cut}}}, 12), 12).value();
+  const auto& asked = std::get<query>(read.get<requests>().batch.at(0).body);
+  CHECK(asked.kind == query_kind::application);
+  CHECK_FALSE(wire::split_request(asked.body.view()));
 }
 
 } // namespace message_codec_test

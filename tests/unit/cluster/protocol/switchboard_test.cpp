@@ -413,13 +413,15 @@ TEST_CASE("a stranger that has proved nothing tells of no cluster") {
   hall.open(member_of(1, 5), options);
   auto stranger = member_of(9, 6);
   stranger.keyed = true;
-  hall.intrude(1, protocol_samples::on_the_wire(
-                      {protocol::encode(stranger), frame{frame_kind::service, bytes{"stock"}}}));
+  hall.intrude(
+      1, protocol_samples::on_the_wire(
+             {protocol::encode(stranger), protocol::encode(protocol::service_report{"stock"})}));
   auto client = member_of(8, 6);
   client.role = peer_role::client;
   hall.open(2, running("stock")).switchboard.learn({5}, {});
-  hall.intrude(2, protocol_samples::on_the_wire(
-                      {protocol::encode(client), frame{frame_kind::service, bytes{"stock"}}}));
+  hall.intrude(
+      2, protocol_samples::on_the_wire(
+             {protocol::encode(client), protocol::encode(protocol::service_report{"stock"})}));
   hall.run_for(10ms);
   for (const std::uint64_t id : {1u, 2u}) {
     CHECK(hall.at(id).switchboard.counters().faulty == 1);
@@ -472,8 +474,8 @@ TEST_CASE("T6: a client that calls itself a member does not come between it and 
   hall.run_for(10ms);
   auto own = exchange_hall::hello_of(2);
   own.role = peer_role::client; // so its name is not checked against a certificate
-  hall.intrude(
-      1, protocol_samples::on_the_wire({protocol::encode(own), frame{frame_kind::service, {}}}));
+  hall.intrude(1, protocol_samples::on_the_wire(
+                      {protocol::encode(own), protocol::encode(protocol::service_report{})}));
   hall.run_for(10ms);
   CHECK(hall.at(1).switchboard.counters().faulty == 1);
   hall.send(1, exchange_hall::address_of(2), 2);

@@ -20,8 +20,9 @@ struct fixture {
   outbox out;
   wire::watch_reader reader{{5}};
 
-  void ask(interval wait) { ask(wire::as_query({{5}, wait}).body); }
-  void ask(const bytes& body) { feed.ask({.body = body, .until = instant{10s}}, {4}, {}, out); }
+  void ask(interval wait, log_index from = {5}) {
+    feed.ask({.until = instant{10s}, .watch = {from, wait}}, {4}, {}, out);
+  }
 
   [[nodiscard]] const expected<bytes>& result(std::size_t i) const {
     return out.notices.at(i).get<replica_answer>().result;
@@ -52,8 +53,9 @@ struct busy_fixture {
   }
 
   void ask(const wire::watch_reader& reader, interval wait = {}, bool is_local = true) {
-    feed.ask({.body = reader.request(wait, 1 << 30).body, .until = now + 10s, .is_local = is_local},
-             applied, now, out);
+    feed.ask(
+        {.until = now + 10s, .is_local = is_local, .watch = reader.request(wait, 1 << 30).watch},
+        applied, now, out);
   }
 
   /// Returns the number of changes in the newest reply.
@@ -164,20 +166,12 @@ TEST_CASE_FIXTURE(fixture, "one watcher too many is refused") {
   CHECK(result(0).error().code == errc::overloaded);
 }
 
-TEST_CASE_FIXTURE(fixture,
-                  "a truncated watch request is refused, and is never an application's query") {
-  const auto whole = wire::as_query({}).body;
-  ask(whole.part(0, 9));
-  CHECK(result(0).error().code == errc::undecodable);
-  CHECK_FALSE(wire::split_request(whole.view()));
-}
-
 TEST_CASE_FIXTURE(fixture, "a stopped state machine is reported after its last change") {
   feed.history().add({.index = {4}}, {});
   ask(1s);
   feed.end({errc::machine_stopped}, {4}, out);
   ask(1s);
-  ask(wire::as_query({{4}}).body);
+  ask(0s, {4});
   CHECK(result(0).error().code == errc::machine_stopped);
   CHECK(result(1).error().code == errc::machine_stopped);
   CHECK(result(2));

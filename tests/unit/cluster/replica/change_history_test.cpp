@@ -28,7 +28,7 @@ struct watched {
 
 expected<std::vector<applied_command>> step(change_history& all, wire::watch_reader& reader,
                                             std::size_t bytes_max) {
-  const auto asked = wire::decode_watch_request(reader.request({}, bytes_max).body).value();
+  const auto asked = reader.request({}, bytes_max).watch;
   return all.read(asked, {1'005}).and_then([&](const bytes& body) {
     CHECK(body.size() <= bytes_max + 8'400);
     return reader.read(body);

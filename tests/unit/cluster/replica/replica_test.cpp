@@ -1125,4 +1125,19 @@ TEST_CASE("replicas with different replies find the range, and every release has
   }
 }
 
+TEST_CASE("a purge and a comparison have no effect in a log before protocol version 12") {
+  for (const std::uint32_t protocol : {11U, 12U}) {
+    log_book log{protocol};
+    const auto purge = log.add(detail::purge_history{log.restock("apple", 3)});
+    log.add(settle{{1}, {1}});
+    log.add(detail::compare_states{});
+    bench b;
+    b.give(log.all(true));
+    b.settle();
+    const auto outcomes = b.take<applied_outcomes>().at(0).batch;
+    CHECK(outcomes.at(purge.value).result.has_value() == (protocol == 11));
+    CHECK(b.take<state_digested>().size() + b.take<digest_state>().size() == protocol - 11);
+  }
+}
+
 } // namespace replica_test

@@ -79,17 +79,4 @@ TEST_CASE_FIXTURE(watched_disk, "a full disk is not slow") {
   CHECK(events().empty());
 }
 
-TEST_CASE("a reply with a sync time looks neither full nor loading to a leader of any release") {
-  append_reply reply{.term = {7}, .accepted = true};
-  for (const interval time : {1ms, 700ms, 3'600'000ms}) {
-    reply.hint = reply.sync_hint(time);
-    CHECK(reply.hinted_sync_time() == time);
-    CHECK(reply.hint.index <= reply.match);
-    CHECK(reply.hint != reply.loading_hint());
-    CHECK(reply.hint != reply.busy_hint());
-  }
-  reply.hint = reply.busy_hint();
-  CHECK(reply.hinted_sync_time() == 0s);
-}
-
 } // namespace disk_watch_test

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/wire/entry_content.hpp>
 #include <understudy/detail/engine/request_forwarder/forwarder.hpp>
 
 #include <doctest/doctest.h>
@@ -451,6 +452,14 @@ TEST_CASE("a leader serves a node that is not in the roster: it may settle what 
   s.leads();
   s.request_from(outsider, from_node({{{11}, settle{{3}, {7}}, 1s}, {{12}, open_session{}, 1s}}));
   CHECK(s.proposal().what.size() == 2);
+}
+
+TEST_CASE("a leader proposes no settle that other members would decode as a purge") {
+  fixture s;
+  s.leads();
+  s.request_from(outsider, from_client({{{11}, detail::as_settle(detail::purge_history{}), 1s}}));
+  CHECK(s.told<propose>().empty());
+  CHECK(code_of(s.sent<answers>(outsider).at(0).batch.at(0).result) == errc::session_unknown);
 }
 
 TEST_CASE("a node whose session the cluster has closed opens one, though it has not heard why") {

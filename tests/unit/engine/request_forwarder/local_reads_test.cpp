@@ -25,7 +25,7 @@ struct fixture : forwarder_fixture {
 
   ticket index_request() {
     const auto one = forwarded(a);
-    CHECK(std::get<query>(one.body).body.text() == wire::read_index_tag);
+    CHECK(std::get<query>(one.body).kind == query_kind::read_index);
     return one.id;
   }
 
@@ -110,7 +110,7 @@ TEST_CASE_FIXTURE(fixture, "a query with a short deadline leaves half of it to t
 
 TEST_CASE_FIXTURE(fixture, "a leader replies with the index of its round, without its replica") {
   leads();
-  request_from(b, from_node({{{11}, query{.body = bytes{wire::read_index_tag}}, 1s}}));
+  request_from(b, from_node({{{11}, query{.kind = query_kind::read_index}, 1s}}));
   CHECK(out.letters.empty());
   notice(read_ready{told<read_request>().at(0).ask, {20}});
   CHECK(sent<answers>(b).at(0).batch.at(0).result.value().index == log_index{20});

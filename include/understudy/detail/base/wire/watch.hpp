@@ -2,11 +2,10 @@
 #pragma once
 
 /// \file
-/// Encodes the request of a watcher, and decodes its reply.
+/// Makes the request of a watcher, and decodes its reply.
 ///
 /// The request travels as a local query, and the node holds it until there are changes. So a node
-/// keeps no state for a watcher, and any node can take the next request. The body begins with a tag
-/// that no query of an application has. Releases without watching reply `undecodable`.
+/// keeps no state for a watcher, and any node can take the next request.
 
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/errors.hpp>
@@ -15,25 +14,10 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace understudy::wire {
-
-/// Default size of a reply, and its maximum on a connection.
-inline constexpr std::uint64_t watch_reply_bytes = 1 << 20;
-
-struct watch_request {
-  log_index from = {};
-  interval wait{0};                            ///< maximum time to hold the request
-  std::uint64_t bytes_max = watch_reply_bytes; ///< size after which the reply gets no more changes
-  std::uint64_t received = 0; ///< bytes that the watcher has of the change at `from`
-
-  template <class Archive> void serialize(Archive& archive) {
-    archive(from, wait, bytes_max, received);
-  }
-};
 
 /// Begins a reply. Whole changes follow, or a part of one large change.
 struct watch_head {
@@ -48,32 +32,8 @@ struct watch_head {
   }
 };
 
-/// The number 0 with a needless second digit.
-inline constexpr std::string_view watch_tag{"\x80\x00", 2};
-
-/// Returns true if the body of a query is a `watch_request`.
-[[nodiscard]] inline bool is_watch(const bytes& body) {
-  return body.text().starts_with(watch_tag);
-}
-
-/// The body of a query that only waits for its index, without the state machine. Like `watch_tag`,
-/// it is not a valid tag, so releases before protocol version 7 reply `undecodable`.
-inline constexpr std::string_view barrier_tag{"\x81\x00", 2};
-
-/// The body of a linearizable query whose reply is only the leader's read index.
-inline constexpr std::string_view read_index_tag{"\x82\x00", 2};
-
-/// Returns true if a query has one of these tags, and so never reaches the state machine.
-[[nodiscard]] inline bool is_for_engine(const bytes& body) {
-  return is_watch(body) || body.text() == barrier_tag || body.text() == read_index_tag;
-}
-
 [[nodiscard]] inline query as_query(const watch_request& what) {
-  return {.body = encode(watch_tag[0], watch_tag[1], what), .consistency = consistency::local};
-}
-
-[[nodiscard]] inline expected<watch_request> decode_watch_request(const bytes& body) {
-  return decode<watch_request>(body.part(watch_tag.size(), body.size()).view(), "watch request");
+  return {.consistency = consistency::local, .kind = query_kind::watch, .watch = what};
 }
 
 /// Returns the index from which a watcher continues after `reply`, which must be well-formed.

@@ -37,6 +37,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace understudy::protocol {
@@ -111,14 +112,15 @@ public:
 
   /// Queues a message. Returns false if the message is dropped. Possible reasons are a peer that is
   /// not identified or too old for the message, a closed connection and a full queue.
-  bool send(const peer_message& what) { return send(protocol::encode(what)); }
+  bool send(const peer_message& what) { return enqueue(protocol::encode(what, version())); }
+
+  /// Queues a frame of the newest version. Senders encode messages in their own threads, before
+  /// they know the connection. So a message for an older peer is encoded again.
   bool send(frame what) {
-    if (ended_ || version() < version_of(what.kind))
-      return false;
-    if (what.kind == frame_kind_of<understudy::answers>
-        && what.body.size() > options_.body_bytes_max)
-      what = unless_hopeless(std::move(what));
-    return what.kind == frame_kind::ping ? ping() : queue_.push(std::move(what));
+    if (version() == version_max || !message_index(what.kind))
+      return enqueue(std::move(what));
+    const auto message = decode(what);
+    return message && send(*message);
   }
 
   /// The network has taken a part of the last write, and `left` bytes of it remain.
@@ -190,6 +192,15 @@ private:
   static constexpr std::size_t reason_bytes_max = 200;
   static constexpr std::size_t bytes_between_pings = std::size_t{64} << 10;
 
+  bool enqueue(frame what) {
+    if (ended_ || version() < version_of(what.kind))
+      return false;
+    if (what.kind == frame_kind_of<understudy::answers>
+        && what.body.size() > options_.body_bytes_max)
+      what = unless_hopeless(std::move(what));
+    return what.kind == frame_kind::ping ? ping() : queue_.push(std::move(what));
+  }
+
   void take(frame what, connection_outbox& out) {
     // The first frame must be a hello, so `introduce` rejects a goodbye there.
     if (what.kind == frame_kind::goodbye && introduction_.has_met()) {
@@ -226,12 +237,21 @@ private:
     if (is_verdict(what.kind)) // the peer has detected a copy in the meantime
       if (auto good = decode_verdict(what); !good)
         return give_up(std::move(good.error()), out);
-    auto message = decode(what);
+    auto message = decode(what, version());
     if (const auto* asked = message ? message->as<enter_request>() : nullptr;
         asked && asked->newcomer.id == introduction_.theirs().id
         && asked->newcomer.name != introduction_.theirs().name)
       return give_up({errc::not_trusted, "the peer asks to enter under another name"}, out);
+    if (const auto* calls = message ? message->as<requests>() : nullptr;
+        calls && theirs().role != peer_role::node && std::ranges::any_of(calls->batch, is_upkeep))
+      return give_up({errc::not_trusted,
+                      "only a node may request a purge, a comparison or a restart of the digests"},
+                     out);
     add(std::move(message), out.messages, out);
+  }
+
+  [[nodiscard]] static bool is_upkeep(const request& one) {
+    return std::visit([]<class T>(const T&) { return understudy::detail::upkeep<T>; }, one.body);
   }
 
   /// Replaces a reply beyond `body_bytes_max` with its error. Only a client may have a higher
@@ -243,7 +263,7 @@ private:
       return large;
     const auto refusal
         = detail::refusal_of(large, size, "the node's body_bytes_max", options_.body_bytes_max);
-    return refusal ? protocol::encode(peer_message{*refusal}) : std::move(large);
+    return refusal ? protocol::encode(peer_message{*refusal}, version()) : std::move(large);
   }
 
   void take_oversized(const frame& cut, connection_outbox& out) {

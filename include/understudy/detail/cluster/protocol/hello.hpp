@@ -20,6 +20,7 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace understudy::protocol {
 
@@ -63,6 +64,14 @@ struct hello {
     archive(protocol_min, protocol_max, machine_version, role, id, start, cluster, nonce, keyed,
             name);
   }
+};
+
+/// The service of a peer, which follows its hello and its proof.
+struct service_report {
+  std::string name = {};
+  std::vector<std::uint32_t> kinds = {}; ///< between nodes: a digest for each kind of named actors
+
+  template <class Archive> void serialize(Archive& archive) { archive(name, kinds); }
 };
 
 [[nodiscard]] inline frame encode(const hello& what) {

@@ -40,6 +40,7 @@
 #include <understudy/detail/cluster/protocol/frame.hpp>
 #include <understudy/detail/cluster/protocol/frame_kind.hpp>
 #include <understudy/detail/cluster/protocol/hello.hpp>
+#include <understudy/detail/cluster/protocol/message_codec.hpp>
 #include <understudy/detail/cluster/protocol/start_report.hpp>
 #include <understudy/options/cluster_key.hpp>
 
@@ -65,33 +66,21 @@ namespace detail {
   return key.sign({std::as_bytes(std::span{label}), own.view(), others.view()});
 }
 
-/// Returns the name of the peer's service. Fails with `undecodable` for another kind of frame, and
-/// for a name that is too long or unsafe to log.
-[[nodiscard]] inline expected<std::string> decode_service(const frame& from) {
-  const std::string name{from.body.text()};
+/// Fails with `undecodable` for another kind of frame, and for a name that is too long or unsafe to
+/// log.
+[[nodiscard]] inline expected<service_report> decode_service(const frame& from,
+                                                             std::uint32_t version) {
+  service_report read;
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
-  if (from.kind != frame_kind::service || name.size() > service_name_bytes_max
-      || std::ranges::any_of(name, is_control))
+  if (from.kind != frame_kind::service || !decode_body(from.body, version, read)
+      || read.name.size() > service_name_bytes_max || std::ranges::any_of(read.name, is_control))
     return fail(errc::undecodable, "the peer has not sent the name of its service");
-  return name;
+  return read;
 }
 
-/// Returns four bytes for each kind, which follow the service and a zero byte in its frame. Returns
-/// none if the frame would become too large.
-[[nodiscard]] inline std::string digests_of(const std::vector<std::string>& kinds) {
-  constexpr std::size_t kinds_max = 60;
-  std::string all;
-  for (const auto& one : kinds)
-    all += wire::encode(static_cast<std::uint32_t>(digest_of(bytes{one}.view()))).text();
-  return kinds.size() <= kinds_max ? all : "";
-}
-
-[[nodiscard]] inline bool share_a_kind(std::string_view own, std::string_view theirs) {
-  for (std::size_t i = 0; i < own.size(); i += 4)
-    for (std::size_t j = 0; j < theirs.size(); j += 4)
-      if (own.substr(i, 4) == theirs.substr(j, 4))
-        return true;
-  return own.empty() || theirs.empty();
+[[nodiscard]] inline bool share_a_kind(const service_report& own, const service_report& theirs) {
+  return own.kinds.empty() || theirs.kinds.empty()
+         || std::ranges::find_first_of(own.kinds, theirs.kinds) != own.kinds.end();
 }
 
 /// Returns true if a certificate for `names` is valid for a node called `name`.
@@ -256,16 +245,13 @@ private:
   }
 
   expected<std::vector<frame>> check_service(const frame& what) {
-    const auto text = what.body.text();
-    const auto end = sends_kinds() ? std::min(text.find('\0'), text.size()) : text.size();
-    const auto theirs = detail::decode_service({what.kind, what.body.part(0, end)});
+    const auto theirs = detail::decode_service(what, version_);
     if (!theirs)
       return tl::unexpected<failure>{theirs.error()};
-    if (!theirs->empty() && !trust_.service.empty() && *theirs != trust_.service)
-      return fail(errc::service_mismatch, "the peer belongs to the service '" + *theirs
+    if (!theirs->name.empty() && !trust_.service.empty() && theirs->name != trust_.service)
+      return fail(errc::service_mismatch, "the peer belongs to the service '" + theirs->name
                                               + "', and this process to '" + trust_.service + "'");
-    if (!detail::share_a_kind(detail::digests_of(trust_.kinds),
-                              text.substr(std::min(end + 1, text.size()))))
+    if (!detail::share_a_kind(own_service(), *theirs))
       return fail(errc::service_mismatch,
                   "the peer belongs to another service, because it has none of the kinds of this "
                   "process, such as "
@@ -274,8 +260,14 @@ private:
     return std::vector<frame>{};
   }
 
-  [[nodiscard]] bool sends_kinds() const {
-    return compares_starts() && version_ >= understudy::detail::introduced_kinds_since;
+  /// Leaves out the kinds if the frame would become too large.
+  [[nodiscard]] service_report own_service() const {
+    constexpr std::size_t kinds_max = 60;
+    service_report own{trust_.service};
+    if (compares_starts() && trust_.kinds.size() <= kinds_max)
+      for (const auto& one : trust_.kinds)
+        own.kinds.push_back(static_cast<std::uint32_t>(digest_of(bytes{one}.view())));
+    return own;
   }
 
   [[nodiscard]] bool compares_starts() const {
@@ -309,9 +301,7 @@ private:
         return tl::unexpected<failure>{made.error()};
       all.push_back({frame_kind::proof, bytes{std::span<const std::byte>{*made}}});
     }
-    const auto kinds = sends_kinds() ? detail::digests_of(trust_.kinds) : "";
-    all.push_back(
-        {frame_kind::service, bytes{trust_.service + (kinds.empty() ? "" : '\0' + kinds)}});
+    all.push_back(encode(own_service(), version_));
     if (compares_starts())
       all.push_back(encode(starts_));
     return all;

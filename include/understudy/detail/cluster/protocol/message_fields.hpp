@@ -16,14 +16,14 @@
 #include <understudy/detail/base/core/log/entry_run.hpp>
 #include <understudy/detail/base/core/log/payload_pool.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/versions/protocol_fields.hpp>
+#include <understudy/detail/base/wire/entry_content.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <cstddef>
 #include <cstdint>
-#include <cstdlib>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -60,8 +60,7 @@ template <class Archive> void known_standing(Archive&, const member& who) {
                             + std::to_string(static_cast<unsigned>(who.status))};
 }
 
-template <class Archive> void members_of(Archive& archive, configuration& c) {
-  archive(c);
+template <class Archive> void known_standings(Archive& archive, const configuration& c) {
   for (const auto& m : c.members)
     known_standing(archive, m);
 }
@@ -82,71 +81,15 @@ template <class Archive> void load(Archive& archive, placed_configuration& c) {
   if (!is_there)
     return;
   auto content = std::make_shared<configuration>();
-  detail::members_of(archive, *content);
+  archive(*content);
+  detail::known_standings(archive, *content);
   c.content = std::move(content);
-}
-
-template <class Archive> void serialize(Archive&, no_op&) {}
-template <class Archive> void serialize(Archive&, open_session&) {}
-template <class Archive> void serialize(Archive&, expire_sessions&) {}
-template <class Archive> void serialize(Archive& archive, command& c) {
-  archive(c.session.value, c.number.value, c.answered_below.value, c.body);
-}
-template <class Archive> void serialize(Archive& archive, close_session& c) {
-  archive(c.session);
-}
-template <class Archive> void serialize(Archive& archive, settle& s) {
-  archive(s.session, s.number);
-}
-template <class Archive> void serialize(Archive& archive, resume_session& r) {
-  archive(r.session, r.successor);
-}
-template <class Archive> void serialize(Archive& archive, keep_session& k) {
-  archive(k.session, k.expiry);
 }
 
 namespace detail {
 
-/// The configuration within an entry, which is never null.
-struct boxed_configuration {
-  configuration_ptr& held;
-
-  template <class Archive> void save(Archive& archive) const { archive(*held); }
-  template <class Archive> void load(Archive& archive) {
-    auto read = std::make_shared<configuration>();
-    members_of(archive, *read);
-    held = std::move(read);
-  }
-};
-
-template <class Archive, class T> void content(Archive& archive, T& what) {
-  archive(what);
-}
-template <class Archive> void content(Archive& archive, configuration_ptr& what) {
-  boxed_configuration box{what};
-  archive(box);
-}
-
-/// Reads the content at place `kind` of `payload`.
-template <class Archive, std::size_t... I>
-payload content_at(Archive& archive, std::size_t kind, std::index_sequence<I...>) {
-  payload result;
-  const auto read = [&]<std::size_t At>(std::integral_constant<std::size_t, At>) {
-    std::variant_alternative_t<At, payload> what{};
-    content(archive, what);
-    result = std::move(what);
-    return true;
-  };
-  if (!((kind == I && read(std::integral_constant<std::size_t, I>{})) || ...))
-    throw wire::malformed{"unknown entry kind " + std::to_string(kind)};
-  return result;
-}
-
 /// The entries of a message. The commands that are read from it share the memory of the frame.
 struct coded_entries {
-  static constexpr std::size_t command_kind = 1;
-  static_assert(std::is_same_v<std::variant_alternative_t<command_kind, payload>, command>);
-
   entry_run& run;
 
   template <class Archive> void save(Archive& archive) const {
@@ -156,14 +99,15 @@ struct coded_entries {
     archive.reserve(weight);
     archive.write_size(run.size());
     for (const auto& e : run) {
-      archive.write_numbers(e.index.value, e.term.value,
-                            std::int64_t{e.stamp.since_founding.count()},
-                            static_cast<std::uint8_t>(e.what->index()));
+      const std::int64_t stamp = e.stamp.since_founding.count();
       if (const auto* c = e.as<command>()) {
-        archive.write_numbers(c->session.value, c->number.value, c->answered_below.value);
+        archive.write_numbers(e.index.value, e.term.value, stamp, command_kind, c->session.value,
+                              c->number.value, c->answered_below.value);
         wire::save(archive, c->body);
       } else {
-        std::visit([&](auto copy) { content(archive, copy); }, *e.what);
+        const auto [kind, body] = encode_content(*e.what);
+        archive.write_numbers(e.index.value, e.term.value, stamp, kind);
+        archive.write(body.view().data(), body.size());
       }
     }
   }
@@ -180,8 +124,9 @@ struct coded_entries {
       archive.read_numbers(e.index.value, e.term.value, stamp, kind);
       e.stamp = {interval{stamp}};
       if (kind != command_kind) {
-        e.what = share(
-            content_at(archive, kind, std::make_index_sequence<std::variant_size_v<payload>>{}));
+        e.what = share(read_content<payload>(archive, kind));
+        if (const auto* c = e.as<configuration_ptr>())
+          known_standings(archive, **c);
         continue;
       }
       command c;
@@ -216,9 +161,16 @@ template <class Archive> void serialize(Archive& archive, query& q) {
   archive(q.body);
   detail::closed(archive, q.consistency, consistency::session);
   archive(q.at_least, q.age_max);
+  detail::added_in_protocol<13>(archive, q.kind);
+  if (q.kind == query_kind::watch)
+    detail::added_in_protocol<13>(archive, q.watch);
+  if constexpr (Archive::is_loading::value) // a part may judge a query by its body alone
+    if (q.kind > (q.body.empty() ? query_kind::read_index : query_kind::application))
+      throw wire::malformed{"a query has an unknown kind, or a body that its kind forbids"};
 }
 template <class Archive> void serialize(Archive& archive, request& r) {
   archive(r.id, r.body, r.time_left);
+  detail::added_in_protocol<13>(archive, r.follows.value);
 }
 template <class Archive> void serialize(Archive& archive, reply& r) {
   archive(r.body, r.index, r.copies, r.age);
@@ -258,6 +210,9 @@ template <class Archive> void message_field(Archive& archive, stop_kind& value) 
 template <class Archive> void message_field(Archive& archive, stop_step& value) {
   closed(archive, value, stop_step::due);
 }
+template <class Archive> void message_field(Archive& archive, log_space& value) {
+  closed(archive, value, log_space::scarce);
+}
 template <class Archive> void message_field(Archive& archive, errc& code) {
   archive(code);
   known_error(archive, code);
@@ -274,55 +229,27 @@ template <class Archive> void message_field(Archive& archive, entry_run& entries
   archive(coded_entries{entries});
 }
 
-/// The remarks and the later fields of a report travel as its first decisions, with these tags.
-inline constexpr std::string_view remark_tag = "remark: ";
-inline constexpr std::string_view slots_tag = "slots of named actors: ";
-inline constexpr std::string_view keeps_tag = "keeps the entries after: ";
-inline constexpr std::string_view state_tag = "entry and digest of the state: ";
-
-inline void pack_remarks(member_report& r) {
-  std::vector<reported_decision> first;
-  for (const auto& one : r.remarks)
-    first.push_back({{}, std::string{remark_tag} + one});
-  if (r.named_slots > 0)
-    first.push_back({{}, std::string{slots_tag} + std::to_string(r.named_slots)});
-  if (r.keeps_after.value > 0)
-    first.push_back({{}, std::string{keeps_tag} + std::to_string(r.keeps_after.value)});
-  if (r.state.index.value > 0)
-    first.push_back({{},
-                     std::string{state_tag} + std::to_string(r.state.index.value) + ' '
-                         + std::to_string(r.state.sum)});
-  r.decisions.insert(r.decisions.begin(), first.begin(), first.end());
-}
-
-inline void unpack_remarks(member_report& r) {
-  for (auto& one : std::exchange(r.decisions, {})) {
-    if (one.text.starts_with(remark_tag))
-      r.remarks.push_back(one.text.substr(remark_tag.size()));
-    else if (one.text.starts_with(slots_tag))
-      r.named_slots = std::strtoull(one.text.c_str() + slots_tag.size(), nullptr, 10);
-    else if (one.text.starts_with(keeps_tag))
-      r.keeps_after = {std::strtoull(one.text.c_str() + keeps_tag.size(), nullptr, 10)};
-    else if (char* rest = nullptr; one.text.starts_with(state_tag))
-      r.state = {{std::strtoull(one.text.c_str() + state_tag.size(), &rest, 10)},
-                 std::strtoull(rest, nullptr, 10)};
-    else
-      r.decisions.push_back(std::move(one));
-  }
-}
-
 template <class Archive>
 void message_field(Archive& archive, std::shared_ptr<const member_report>& report) {
   auto r = report ? *report : member_report{};
-  pack_remarks(r);
   closed(archive, r.role, role::leader);
   archive(r.term, r.commit, r.applied, r.problem, r.why_not_voter, r.pages.open, r.pages.admin,
           r.requests, r.commits, r.commit_seconds, r.decisions, r.forecast);
-  if constexpr (Archive::is_loading::value) {
-    unpack_remarks(r);
+  added_in_protocol<13>(archive, r.remarks, r.named_slots, r.keeps_after, r.state);
+  if constexpr (Archive::is_loading::value)
     report = std::make_shared<const member_report>(std::move(r));
-  }
 }
+
+/// The argument of `fields`. A message has no layers, so its added fields use the same archive.
+template <class Archive> struct field_visitor {
+  Archive& archive;
+
+  void operator()(auto&... each) const { (message_field(archive, each), ...); }
+
+  [[nodiscard]] field_visitor* archive_for_protocol(std::uint32_t protocol, bool are_set) {
+    return archive.archive_for_protocol(protocol, are_set) ? this : nullptr;
+  }
+};
 
 template <class T, class Variant = order> inline constexpr bool is_admin_request = false;
 template <class T, class... Ts>
@@ -333,7 +260,7 @@ inline constexpr bool is_admin_request<T, std::variant<Ts...>> = (std::is_same_v
 template <class Archive, class M>
   requires is_peer_message<M> || detail::is_admin_request<M>
 void serialize(Archive& archive, M& message) {
-  message.fields([&](auto&... each) { (detail::message_field(archive, each), ...); });
+  message.fields(detail::field_visitor<Archive>{archive});
 }
 
 } // namespace understudy

@@ -35,13 +35,10 @@ public:
   /// Holds a request until there is a change, for at most half of the time until its deadline. A
   /// client takes a missed deadline for a failed node.
   void ask(ask_replica&& query, log_index applied, instant now, outbox& out) {
-    const auto asked = wire::decode_watch_request(query.body);
-    if (!asked)
-      return out.tell(replica_answer{query.id, tl::unexpected{asked.error()}, applied});
-    query.at_least = std::max(asked->from, log_index{1});
+    query.at_least = std::max(query.watch.from, log_index{1});
     if (end_ && query.at_least > history_.newest())
       return out.tell(replica_answer{query.id, tl::unexpected{*end_}, applied});
-    const auto wait = std::min(asked->wait, (query.until - now) / 2);
+    const auto wait = std::min(query.watch.wait, (query.until - now) / 2);
     if (query.at_least <= history_.newest() || wait <= interval{0}) {
       answer(query, applied, out);
       return keep_needed();
@@ -88,7 +85,7 @@ private:
 
   /// Watchers at the same index share their reply.
   void answer(const ask_replica& query, log_index applied, outbox& out) {
-    auto asked = *wire::decode_watch_request(query.body);
+    auto asked = query.watch;
     if (!query.is_local)
       asked.bytes_max = std::min(asked.bytes_max, wire::watch_reply_bytes);
     if (const std::tuple key{query.at_least, applied, asked.bytes_max, asked.received};

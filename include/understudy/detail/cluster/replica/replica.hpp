@@ -187,7 +187,7 @@ public:
   }
 
   void on(ask_replica& m, instant now, outbox& out) {
-    if (wire::is_watch(m.body) && state_ != trust::wrong)
+    if (m.kind == query_kind::watch && state_ != trust::wrong)
       feed_.ask(std::move(m), at_.index, now, out);
     else if (now > m.expires)
       refuse(m.id, {errc::timed_out, "the state machine was busy until the deadline"}, out);
@@ -361,8 +361,7 @@ private:
     if (e.as<configuration_ptr>())
       return (protocol_ >= stored_digests_since && !digests_.shared_sum())
              || (protocol_ >= detail::proofs_since && protocol_before < detail::proofs_since);
-    const auto* s = e.as<understudy::settle>();
-    return s && s->session == s->restart_sums && protocol_ >= detail::proofs_since;
+    return e.as<detail::restart_sums>() && protocol_ >= detail::proofs_since;
   }
 
   [[nodiscard]] static std::string changed_replay(const divergence& found) {
@@ -450,17 +449,28 @@ private:
     return sessions_.keep(k, e.stamp);
   }
 
-  expected<bytes> carry_out(const understudy::settle& s, const entry& e, outbox& out) {
-    if (protocol_ >= detail::proofs_since && s.session == s.compare_states)
-      digest_state_at(e.index, out);
-    if (protocol_ >= detail::proofs_since
-        && (s.session == s.compare_states || s.session == s.restart_sums))
+  expected<bytes> carry_out(const understudy::settle& s, const entry& e, outbox&) {
+    return sessions_.settle(s, e.stamp);
+  }
+
+  /// In the log of an earlier version, the three entries of `upkeep` change nothing.
+  expected<bytes> carry_out(const detail::purge_history& p, const entry& e, outbox&) {
+    if (sessions_.protocol() < detail::purges_since)
       return {};
-    if (s.session != s.all_sessions || sessions_.protocol() < detail::purges_since)
-      return sessions_.settle(s, e.stamp);
-    sessions_.purge({s.number.value});
-    feed_.history().purge({s.number.value});
+    sessions_.purge(p.through);
+    feed_.history().purge(p.through);
     purged_at_ = e.index;
+    return {};
+  }
+
+  expected<bytes> carry_out(const detail::compare_states&, const entry& e, outbox& out) {
+    if (protocol_ >= detail::proofs_since)
+      digest_state_at(e.index, out);
+    return {};
+  }
+
+  /// `apply` restarts the sums, after it has added this entry.
+  static expected<bytes> carry_out(const detail::restart_sums&, const entry&, outbox&) {
     return {};
   }
 
@@ -751,15 +761,16 @@ private:
 
   // -- queries -----------------------------------------------------------------------------------
 
-  [[nodiscard]] expected<bytes> run_query(const bytes& body, bool wants_news) const {
+  [[nodiscard]] expected<bytes> run_query(const ask_replica& query, bool wants_news) const {
     if (state_ == trust::lost || state_ == trust::wrong)
       return fail(errc::machine_stopped, failed_->why);
     const read_at at{at_.index, stamp_, cluster_};
     expected<bytes> result;
-    if (body.text() == wire::barrier_tag)
+    if (query.kind == query_kind::barrier)
       return result;
     const auto why = thrown_by([&] {
-      result = wants_news ? machine_->answer_news(body, at) : machine_->answer(body, at);
+      result
+          = wants_news ? machine_->answer_news(query.body, at) : machine_->answer(query.body, at);
     });
     if (why) // the state machine still runs, and a retry would throw again
       return fail(errc::rejected, "the query threw: " + *why);
@@ -768,7 +779,7 @@ private:
 
   /// Returns false if it `wants_news`, and has found none.
   bool answer(const ask_replica& query, bool wants_news, outbox& out) const {
-    auto result = run_query(query.body, wants_news);
+    auto result = run_query(query, wants_news);
     if (wants_news && !result && result.error().code == errc::busy)
       return false;
     out.tell(replica_answer{query.id, std::move(result), at_.index});

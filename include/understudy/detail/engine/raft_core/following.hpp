@@ -10,6 +10,7 @@
 #include <understudy/detail/engine/raft_core/schedule.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -58,14 +59,8 @@ public:
     answer.match = state.merge(m.previous, m.entries);
     // Beyond what this message has matched, the log may differ from the leader's (R8).
     state.advance_commit(std::min(m.commit, std::min(answer.match, state.log.last().index)));
-    if (state.is_loading())
-      answer.hint = state.is_busy() ? answer.busy_hint() : answer.loading_hint();
-    else if (state.delays_replies())
-      answer.hint = answer.sync_hint(std::max(state.sync_time, answer.hinted_unit));
-    else if (state.durable.space() != log_space::ample)
-      answer.hint = append_reply::space_hint(state.durable.space());
     if (!state.durable.is_full())
-      return confirm(from, answer, !m.entries.empty(), state, out);
+      return confirm(from, with_load(answer, state), !m.entries.empty(), state, out);
     // Reply while entries wait for space, so that the leader keeps its quorum and serves reads. The
     // reply acknowledges only durable entries (D5).
     answer.hint = {answer.match, state.log.term_at(answer.match).value_or(term_number{})};
@@ -145,6 +140,18 @@ public:
   }
 
 private:
+  /// Adds the gravest reason for which the leader should spare this node.
+  [[nodiscard]] static append_reply with_load(append_reply answer, const core_state& state) {
+    answer.loading = state.is_loading();
+    if (answer.loading)
+      answer.busy = state.is_busy();
+    else if (state.delays_replies())
+      answer.sync_time = std::max<interval>(state.sync_time, std::chrono::milliseconds{1});
+    else
+      answer.space = state.durable.space();
+    return answer;
+  }
+
   /// Sends `answer` once it is durable. On a slow disk, an early reply keeps the leader's quorum,
   /// and confirms only the durable entries. A heartbeat then needs no second reply.
   static void confirm(member_id leader, append_reply answer, bool has_entries, core_state& state,

@@ -65,7 +65,7 @@ public:
     if (m.accepted && m.read_round >= peer->read_round) // early replies overtake the others
       note_load(*peer, m, now);
     peer->full = m.accepted && m.match < m.hint.index;
-    peer->space = m.hinted_space();
+    peer->space = m.space;
     peer->read_round = std::max(peer->read_round, m.read_round);
     if (m.accepted)
       peer->accepted(std::min(m.match, state.log.last().index), m.attempt);
@@ -159,11 +159,10 @@ private:
   }
 
   static void note_load(progress& peer, const append_reply& m, instant now) {
-    const bool is_busy = m.hint == m.busy_hint();
-    peer.loading = is_busy || m.hint == m.loading_hint();
-    peer.busy_since = is_busy ? peer.busy_since.value_or(now) : std::optional<instant>{};
-    if (!peer.loading || m.match > peer.match()) // a reply has only one hint
-      peer.sync_time = m.hinted_sync_time();
+    peer.loading = m.loading;
+    peer.busy_since = m.busy ? peer.busy_since.value_or(now) : std::optional<instant>{};
+    if (!peer.loading || m.match > peer.match()) // a loading peer reports no time
+      peer.sync_time = m.sync_time;
   }
 
   bool send_entries(member_id id, progress& peer, core_state& state, generation read_round,

@@ -18,7 +18,6 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
-#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 #include <understudy/detail/engine/request_forwarder/known_nodes.hpp>
 #include <understudy/detail/engine/request_forwarder/peer_batches.hpp>
@@ -208,7 +207,7 @@ private:
   /// Returns true if a node with a longer history may serve this watcher.
   [[nodiscard]] static bool is_watch_miss(const call& c, const answer& a) {
     const auto* asked = std::get_if<query>(&c.body);
-    return !a.result && asked && wire::is_watch(asked->body)
+    return !a.result && asked && asked->kind == query_kind::watch
            && a.result.error().code == errc::history_lost;
   }
 
@@ -293,7 +292,7 @@ private:
   [[nodiscard]] member_id target_of(const call& c, instant now) const {
     if (c.misses == 0 && (now >= lags_until_ || !waits_for_entry(c)))
       return current_;
-    const bool tries_all = wire::is_watch(std::get<query>(c.body).body);
+    const bool tries_all = std::get<query>(c.body).kind == query_kind::watch;
     auto node = c.at ? c.at : current_;
     for (auto left = known_.size(); left > 0; --left) {
       node = known_.after(node);

@@ -25,7 +25,6 @@
 #include <understudy/detail/base/core/calls/data_age.hpp>
 #include <understudy/detail/base/core/errors/causes.hpp>
 #include <understudy/detail/base/core/errors/passing_refusal.hpp>
-#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 #include <understudy/detail/engine/request_forwarder/command_copies.hpp>
 #include <understudy/detail/engine/request_forwarder/command_gate.hpp>
@@ -170,7 +169,7 @@ public:
         return;
       if (m.code != errc::none)
         return calls_.end_attempt(id, fail(m.code, {}, view().leader), interval{0}, now);
-      if (std::get<query>(c->body).body.text() != wire::read_index_tag)
+      if (std::get<query>(c->body).kind != query_kind::read_index)
         return ask(id, *c, m.index, out);
       calls_.close(id, reply{.index = m.index});
       if (rules_.lease_ms > 0) // otherwise the round has spread the index
@@ -264,7 +263,7 @@ public:
   void on(drain_calls&, instant, outbox&) {
     draining_.begin();
     const auto is_watch = [](const call& c) {
-      return c.phase == call_phase::asking && wire::is_watch(std::get<query>(c.body).body);
+      return c.phase == call_phase::asking && std::get<query>(c.body).kind == query_kind::watch;
     };
     for (const auto id : calls_.select(is_watch))
       calls_.close(id, fail(errc::stopped, "the node is stopping"));
@@ -353,6 +352,10 @@ private:
     const bool is_checked = c.from.is_relayed() && c.from.is_last_hop();
     if (!is_checked && roster() && uses_anothers_session(*roster(), c.from.peer(), c.body))
       return refuse_anothers_session(c);
+    // Other members would decode the entry of such a request as a purge or a comparison.
+    if (const auto* s = std::get_if<understudy::settle>(&c.body);
+        s && detail::is_reserved(s->session))
+      return calls_.refuse(c, errc::session_unknown, "");
     if (copies_of(c))
       return take_copy(std::move(c));
     if (const auto* old = c.from.peer() ? unraised_for(c) : nullptr)
@@ -361,10 +364,10 @@ private:
       if (auto why = complaint(*written, c.from); why.code != errc::none)
         return calls_.refuse(c, why.code, std::move(why.detail));
     const auto* asked = std::get_if<query>(&c.body);
-    calls_.counters().taken
-        += c.from.is_last_hop() || c.from.is_relayed() || (asked && wire::is_watch(asked->body))
-               ? 0
-               : 1;
+    calls_.counters().taken += c.from.is_last_hop() || c.from.is_relayed()
+                                       || (asked && asked->kind == query_kind::watch)
+                                   ? 0
+                                   : 1;
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
     if (c.from.is_last_hop() && !view().leads)
@@ -434,10 +437,8 @@ private:
 
   /// Returns true if a watcher has all changes of this node, but the cluster may have many more.
   [[nodiscard]] bool is_cut_off_watch(const query& asked, log_index applied, interval age) const {
-    if (view().leads || age <= 10 * options_.suspect_after || !wire::is_watch(asked.body))
-      return false;
-    const auto watch = wire::decode_watch_request(asked.body);
-    return watch && watch->from > applied;
+    return !view().leads && age > 10 * options_.suspect_after && asked.kind == query_kind::watch
+           && asked.watch.from > applied;
   }
 
   void ask(ticket id, call& c, log_index at_least, outbox& out) {
@@ -445,7 +446,7 @@ private:
     const auto& asked = std::get<query>(c.body);
     const auto quiet_for = asked.consistency == consistency::session ? asked.age_max : interval{0};
     out.tell(ask_replica{id, asked.body, at_least, c.deadline, !c.from.peer(), quiet_for,
-                         c.deadline, c.http});
+                         c.deadline, c.http, asked.kind, asked.watch});
   }
 
   /// Returns null if the attempt `id` at the node `at` was abandoned.

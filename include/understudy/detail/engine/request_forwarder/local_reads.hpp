@@ -13,7 +13,6 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
-#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 
@@ -43,7 +42,7 @@ public:
   [[nodiscard]] static bool suits(const call& c) {
     const auto* asked = std::get_if<query>(&c.body);
     return asked && !c.at && !c.from.is_relayed() && asked->at_least != only_at_leader
-           && !wire::is_for_engine(asked->body);
+           && asked->kind == query_kind::application;
   }
 
   /// Returns true if this node's copy is sound and keeps up.
@@ -167,7 +166,7 @@ private:
 
   /// Replaces the attempts of queries with one request for an index.
   [[nodiscard]] request merge(const std::vector<request>& attempts, instant now) {
-    request made{attempts.front().id, query{.body = bytes{wire::read_index_tag}}};
+    request made{attempts.front().id, query{.kind = query_kind::read_index}};
     auto& queries = open_[made.id];
     for (const auto& one : attempts) {
       queries.push_back(one.id);

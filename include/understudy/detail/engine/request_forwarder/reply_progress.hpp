@@ -2,9 +2,9 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/tools/flow_factors.hpp>
-#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/engine/request_forwarder/call.hpp>
 
 #include <algorithm>
@@ -32,7 +32,8 @@ public:
   void measure(const call& c, instant now) {
     const auto* asked = std::get_if<query>(&c.body);
     if (c.phase != call_phase::sent
-        || (asked && (asked->consistency == consistency::session || wire::is_watch(asked->body))))
+        || (asked
+            && (asked->consistency == consistency::session || asked->kind == query_kind::watch)))
       return;
     if (const auto took = now - c.sent_at; took >= slowest(now)) {
       slowest_ = took;

@@ -74,8 +74,7 @@ namespace detail {
       report.remarks.push_back(understudy::detail::cut_text(one, 500));
   report.named_slots = status.named_slots;
   report.state = seats.compared_state();
-  if (status.protocol_version >= detail::purges_since) // 0.10.0 would show it as a decision
-    report.keeps_after = status.measures.core.keeps_after;
+  report.keeps_after = status.measures.core.keeps_after;
   const auto& lines = seats.journal().lines();
   for (auto i = lines.rbegin(); i != lines.rend() && report.decisions.size() < decisions_max; ++i)
     if (auto text = sentence_of(*i); !text.empty())

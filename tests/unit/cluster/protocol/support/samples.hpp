@@ -282,4 +282,56 @@ inline std::vector<peer_message> all() {
   return some;
 }
 
+/// Returns a sample of each value that version 12 packs into another field.
+inline std::vector<peer_message> packed_in_version_12() {
+  const member_report report{.decisions = {{interval{4}, "d"}},
+                             .remarks = {"r"},
+                             .named_slots = 5,
+                             .keeps_after = {6},
+                             .state = {{7}, 8}};
+  const std::vector<request> upkeep{{{1}, understudy::detail::purge_history{{7}}},
+                                    {{2}, understudy::detail::compare_states{}},
+                                    {{3}, understudy::detail::restart_sums{}}};
+  const query watch{.consistency = consistency::local,
+                    .kind = query_kind::watch,
+                    .watch = {{1}, interval{2}, 3, 4}};
+  return {append_reply{.term = {5}, .accepted = true, .loading = true},
+          append_reply{.term = {5}, .accepted = true, .loading = true, .busy = true},
+          append_reply{.term = {5}, .accepted = true, .sync_time = interval{1'000'000}},
+          append_reply{.term = {5}, .accepted = true, .space = log_space::reserve},
+          append_reply{.term = {5}, .accepted = true, .space = log_space::scarce},
+          survey_reply{{1}, std::make_shared<const member_report>(report)},
+          requests{.batch = {{{1}, watch},
+                             {{2}, query{.kind = query_kind::barrier}},
+                             {{3}, query{.kind = query_kind::read_index}}}},
+          requests{.forwarded = true, .batch = upkeep},
+          relayed_requests{.batch = upkeep},
+          append_entries{.term = {5},
+                         .entries = std::vector<entry>{
+                             {{6}, {5}, {}, share(understudy::detail::purge_history{{7}})}}}};
+}
+
+/// Returns a sample of each tail of version 12 that version 7 already had.
+inline std::vector<peer_message> tails_of_version_7() {
+  const request ordered{.id = {1}, .body = command{}, .follows = {2}};
+  return {pull_reply{.trails = interval{3}},
+          census_reply{.applied = {4}},
+          presence{{{5}}},
+          order_request{{6}, pin_member{.who = {7}, .is_temporary = true}},
+          relayed{.what = census_reply{.applied = {8}}},
+          requests{.batch = {ordered, {}}},
+          relayed_requests{.batch = {ordered}}};
+}
+
+/// Returns a sample of each field that version 13 has added.
+inline std::vector<peer_message> of_version_13() {
+  auto some = packed_in_version_12();
+  some.append_range(tails_of_version_7());
+  const member zoned{.id = {1}, .protocol_version = 12, .zone = "east"};
+  some.emplace_back(enter_request{.newcomer = zoned});
+  some.emplace_back(founding_report{.self = zoned, .bootstraps = true});
+  some.emplace_back(digest_report{.state = {{7}, 8}});
+  return some;
+}
+
 } // namespace protocol_samples

@@ -10,7 +10,9 @@
 #include <understudy/core/time.hpp>
 
 #include <chrono>
+#include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -65,14 +67,6 @@ struct close_session {
 /// Settles the outcome of a request, so that it cannot be applied later. The result is the stored
 /// reply, if there is one. Otherwise the number is used up, and the result is `not_applied`.
 struct settle {
-  /// With this session, the entry is a purge (raft_core/purging.hpp), which needs `purges_since`.
-  /// It deletes the stored replies and the changes for watchers up to the index `number`.
-  static constexpr session_id all_sessions{UINT64_MAX};
-  /// From `proofs_since` on, each replica takes a digest of its state at this entry.
-  static constexpr session_id compare_states{UINT64_MAX - 1};
-  /// From `proofs_since` on, the sums of replica/applied_digests.hpp restart after this entry.
-  static constexpr session_id restart_sums{UINT64_MAX - 2};
-
   session_id session = {};
   request_number number = {};
   friend bool operator==(settle, settle) = default;
@@ -104,9 +98,40 @@ struct keep_session {
   friend bool operator==(keep_session, keep_session) = default;
 };
 
-/// The content of an entry. The order is part of the wire format: append only.
+namespace detail {
+
+/// Deletes the stored replies and the changes for watchers up to an index (raft_core/purging.hpp).
+/// Needs `purges_since`.
+struct purge_history {
+  log_index through = {};
+  friend bool operator==(purge_history, purge_history) = default;
+};
+
+/// Makes each replica take a digest of its state. Needs `proofs_since`.
+struct compare_states {
+  friend bool operator==(compare_states, compare_states) = default;
+};
+
+/// Restarts the sums of replica/applied_digests.hpp after this entry. Needs `proofs_since`.
+struct restart_sums {
+  friend bool operator==(restart_sums, restart_sums) = default;
+};
+
+/// An entry that only a node may request. It is stored as a `settle` for a reserved session.
+template <class T>
+concept upkeep = std::same_as<T, purge_history> || std::same_as<T, compare_states>
+                 || std::same_as<T, restart_sums>;
+
+[[nodiscard]] constexpr bool is_reserved(session_id session) {
+  return session.value >= UINT64_MAX - 2;
+}
+
+} // namespace detail
+
+/// The content of an entry. The order is part of the wire format and of the files: append only.
 using payload = std::variant<no_op, command, configuration_ptr, open_session, close_session, settle,
-                             expire_sessions, resume_session, keep_session>;
+                             expire_sessions, resume_session, keep_session, detail::purge_history,
+                             detail::compare_states, detail::restart_sums>;
 
 /// One entry. Copies are cheap, because they share the payload.
 struct entry {

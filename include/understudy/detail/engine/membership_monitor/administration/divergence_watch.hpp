@@ -6,8 +6,8 @@
 ///
 /// Each member sends a sample of its digests once a second, until its last entry is compared.
 /// The leader replies with its own, and both replicas compare (replica/applied_digests.hpp). Two
-/// members cannot tell which of them is wrong, so both report the difference. From `proofs_since`
-/// on, they then send their samples to all voters, and the wrong member stops (sum_poll.hpp).
+/// members cannot tell which of them is wrong, so both report the difference. They then
+/// send their samples to all voters, and the wrong member stops (sum_poll.hpp).
 ///
 /// Listeners that are not next in line compare with the followers in turn, to spare the leader. The
 /// first comparison is with the leader, because a follower may be the source of the listener's
@@ -52,7 +52,7 @@ public:
     std::erase_if(found_, [&](const divergence& d) { return !find(s.roster(), d.peer); });
     if (is_updating_)
       return follow_update(s);
-    const bool polls = !found_.empty() && s.roster().protocol_version >= detail::proofs_since;
+    const bool polls = !found_.empty();
     if (!polls && (!samples_ || s.view.leads || !find(s.roster(), s.view.leader)))
       return;
     if (s.now >= next_) {
@@ -117,9 +117,9 @@ private:
   /// Has all members restart their sums, because this node's no longer match.
   void follow_update(monitor_context& s) {
     update_end_ = update_end_.value_or(s.now + update_time);
-    if (owes_restart_ && s.view.leader && s.roster().protocol_version >= detail::proofs_since) {
+    if (owes_restart_ && s.view.leader) {
       owes_restart_ = false;
-      s.out.tell(local_call{.body = settle{settle::restart_sums}, .deadline = *update_end_});
+      s.out.tell(local_call{.body = detail::restart_sums{}, .deadline = *update_end_});
     }
     is_updating_ = s.now < *update_end_;
     s.out.wake(is_updating_ ? *update_end_ : s.now);

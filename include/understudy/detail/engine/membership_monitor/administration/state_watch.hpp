@@ -27,11 +27,10 @@ public:
   void pump(interval period, monitor_context s) {
     std::erase_if(found_, [&](const divergence& d) { return !find(s.roster(), d.peer); });
     last_at_ = last_at_.value_or(s.now);
-    if (s.view.leads && period > interval{0} && s.roster().protocol_version >= proofs_since
-        && s.roster().members.size() > 1) {
+    if (s.view.leads && period > interval{0} && s.roster().members.size() > 1) {
       if (s.now >= *last_at_ + period) {
         last_at_ = s.now;
-        s.out.tell(local_call{.body = settle{settle::compare_states}, .deadline = s.now + pause});
+        s.out.tell(local_call{.body = compare_states{}, .deadline = s.now + pause});
       }
       s.out.wake(*last_at_ + period);
     }
