@@ -4,7 +4,6 @@
 /// \file
 /// A ready-made part that checks typed commands and queries in front of the forwarder.
 
-#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/request_forwarder/duplicate_filter.hpp>
 #include <understudy/machine.hpp>
@@ -74,10 +73,8 @@ private:
     const auto* asked = std::get_if<query>(&body);
     if (!asked)
       return {};
-    if (wire::is_watch(asked->body))
-      return wire::decode_watch_request(asked->body).and_then([&](const auto& watch) {
-        return this->judge_watch(watch, now);
-      });
+    if (asked->kind == query_kind::watch)
+      return judge_watch(asked->watch, now);
     return judge_one_of(typename detail::queries_of<M>::type{}, asked->body, "query", now);
   }
 

@@ -22,7 +22,7 @@ TEST_CASE("each node drops the entries before a purge, whenever another node res
     CAPTURE(seed);
     test_support::scripted_cluster x{4, {.rules = {.max_voters = 3}, .durable = 1}, seed};
     const auto purge = [&](member_id at) {
-      const auto asked = x.run.call(at, settle{settle::all_sessions, {}});
+      const auto asked = x.run.call(at, understudy::detail::purge_history{});
       x.wait([&] { return x.run.answer(asked).has_value(); }, 20s);
       return x.run.answer(asked)->value().index;
     };

@@ -38,7 +38,8 @@ using understudy::protocol::peer_role;
 [[nodiscard]] inline std::vector<frame> introduction_of(const hello& own) {
   std::vector<frame> all{understudy::protocol::encode(own)};
   if (!own.keyed)
-    all.push_back({frame_kind::service, {}});
+    all.push_back(
+        understudy::protocol::encode(understudy::protocol::service_report{}, own.protocol_max));
   if (!own.keyed && own.role == peer_role::node)
     all.push_back(understudy::protocol::encode(understudy::protocol::start_report{}));
   return all;

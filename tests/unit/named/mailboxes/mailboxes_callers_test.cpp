@@ -325,7 +325,7 @@ TEST_CASE_FIXTURE(open_store,
   wire::watch_reader reader{index};
   std::size_t seen = 0;
   do
-    seen = history.read(wire::decode_watch_request(reader.request({}, 1).body).value(), index)
+    seen = history.read(reader.request({}, 1).watch, index)
                .and_then([&](const bytes& part) { return reader.read(part); })
                .value()
                .size();

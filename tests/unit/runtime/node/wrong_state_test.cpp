@@ -114,7 +114,7 @@ struct fixture {
   /// Returns once the entry that begins a comparison is applied.
   void compare_states() {
     std::atomic<std::uint64_t> index = 0;
-    nodes[0].body().call(settle{settle::compare_states}, patience,
+    nodes[0].body().call(understudy::detail::compare_states{}, patience,
                          {false, [&](expected<reply>&& got) { index = got.value().index.value; }});
     REQUIRE(test_support::eventually([&] { return index > 0; }));
   }

@@ -69,8 +69,9 @@ namespace detail {
 /// Returns a text such as "entry 7 of term 2: command 4 of session 3, 120 bytes".
 [[nodiscard]] inline std::string text_of(const entry& e) {
   constexpr std::array<std::string_view, std::variant_size_v<payload>> kinds{
-      "no_op",  "command",         "configuration",  "open_session", "close_session",
-      "settle", "expire_sessions", "resume_session", "keep_session"};
+      "no_op",         "command", "configuration",   "open_session",
+      "close_session", "settle",  "expire_sessions", "resume_session",
+      "keep_session",  "purge",   "compare_states",  "restart_sums"};
   auto text = "entry " + std::to_string(e.index.value) + " of term " + std::to_string(e.term.value)
               + ": " + std::string{kinds.at(e.what->index())};
   if (const auto* c = e.as<command>())

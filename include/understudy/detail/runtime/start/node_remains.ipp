@@ -4,7 +4,6 @@
 /// \file
 /// Takes the remains of a running node, without delaying its raft core.
 
-#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/runtime/actors/node_actors.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
@@ -102,8 +101,7 @@ private:
   /// Returns an index that covers every acknowledged write. If an older leader or a gate refuses
   /// the query, a new session takes an entry instead.
   [[nodiscard]] expected<log_index> read_barrier() const {
-    if (auto read = index_of(query{.body = bytes{wire::barrier_tag}});
-        read || left() == interval{1})
+    if (auto read = index_of(query{.kind = query_kind::barrier}); read || left() == interval{1})
       return read;
     return index_of(open_session{}).map([&](log_index opened) {
       static_cast<void>(index_of(close_session{{opened.value}}));

@@ -290,7 +290,7 @@ private:
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
     log("purge", std::to_string(*through));
-    append("purge", {settle::all_sessions, {*through}}, limit, reply);
+    append("purge", understudy::detail::purge_history{{*through}}, limit, reply);
   }
 
   void compare(const http_request& asked, const http_reply& reply) {
@@ -298,18 +298,14 @@ private:
     const auto limit = parameters.limit();
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
-    append("compare", {settle::compare_states}, limit, reply);
+    append("compare", understudy::detail::compare_states{}, limit, reply);
   }
 
-  /// See `settle`. Before the switch, such an entry finds no session, and changes nothing.
-  void append(const std::string& name, settle what, interval limit, const http_reply& reply) {
+  void append(const std::string& name, const request_body& what, interval limit,
+              const http_reply& reply) {
     node_.send(what, limit, [name, reply](const expected<understudy::reply>& got) {
       if (got)
         reply({.body = dump({{"done", name}, {"index", got->index.value}})});
-      else if (got.error().code == errc::session_unknown)
-        reply(error_answer("version_not_in_use", name
-                                                     + " needs protocol version 12: update all "
-                                                       "nodes, and run nodectl finish-update"));
       else
         reply(error_answer(got.error()));
     });

@@ -11,6 +11,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/wire/entry_content.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -51,6 +52,9 @@ struct payload_digest {
   std::uint64_t operator()(const close_session& p) const { return mixed(4, p.session.value); }
   std::uint64_t operator()(const settle& p) const {
     return mixed(mixed(5, p.session.value), p.number.value);
+  }
+  std::uint64_t operator()(const understudy::detail::upkeep auto& p) const {
+    return (*this)(understudy::detail::as_settle(p));
   }
   std::uint64_t operator()(const resume_session& p) const {
     return mixed(mixed(8, p.session.value), p.successor.value);
