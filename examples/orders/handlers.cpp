@@ -16,7 +16,6 @@ phase order::handle(const pay& what, const self& me) {
   if (status != phase::reserved)
     return status;
   card = what.card;
-  payment = me.message_id().value;
   key = me.message_key();
   return enter(phase::paying, me);
 }
@@ -24,7 +23,7 @@ phase order::handle(const pay& what, const self& me) {
 void order::handle(collect, const self& me, const bank& charge) {
   if (status != phase::paying)
     return;
-  if (const auto is_charged = charge(*this, key.empty() ? std::to_string(payment) : key))
+  if (const auto is_charged = charge(*this, key))
     enter(*is_charged ? phase::paid : phase::reserved, me);
   else if (me.age() < 10min)
     static_cast<void>(me.retry_later(1s));

@@ -19,11 +19,10 @@ namespace structures = understudy::structures;
 using namespace std::chrono_literals;
 
 using counters = structures::counters<>;
-// The last numbers replay what this service has stored before release 0.11.0. A new one has none.
-struct stock : understudy::as_member<1, counters, 2> {};
-struct placed : understudy::as_member<2, counters, 2> {}; ///< 1 for each id of an order
-struct mails : understudy::as_member<3, structures::queue<>, 3> {};
-struct actors : understudy::as_member<4, structures::mailboxes, 3> {};
+struct stock : understudy::as_member<1, counters> {};
+struct placed : understudy::as_member<2, counters> {}; ///< 1 for each id of an order
+struct mails : understudy::as_member<3, structures::queue<>> {};
+struct actors : understudy::as_member<4, structures::mailboxes> {};
 
 enum class phase : std::uint8_t { unknown, reserved, paying, paid, canceled, in_doubt };
 
@@ -55,9 +54,7 @@ struct order {
   open goods = {};
   phase status = phase::unknown;
   std::string card = {};
-  std::uint64_t payment = 0; ///< stands for `key` in a payment that has begun in version 1
-  std::string key = {};      ///< the bank charges once for it
-  using added = understudy::added_fields<2, &order::key>;
+  std::string key = {}; ///< the bank charges once for it
 
   [[nodiscard]] phase query(get_status) const { return status; }
 
@@ -70,9 +67,7 @@ struct order {
 
 struct shop : understudy::combined<shop, stock, placed, mails, actors> {
   static constexpr std::string_view service_name = "orders";
-  /// The two rows continue the released versions of this service. A new service needs neither.
-  using versions = understudy::service_version<5, understudy::raises_member<2, actors, 4>,
-                                               understudy::one_version_from<5>>;
+  using versions = understudy::service_version<1>;
 
   struct place {
     using reply = bool; ///< false: the id was used before, and nothing has changed

@@ -75,8 +75,7 @@ struct scene {
 
 void stored_data_stays_readable(const std::string& directory) {
   const auto checked = understudy::testing::check_compatibility<shop, order>(
-      directory,
-      order{.goods = {.article = "tea", .count = 2}, .status = phase::paid, .payment = 7});
+      directory, order{.goods = {.article = "tea", .count = 2}, .status = phase::paid, .key = "7"});
   expect(!must(checked).wrote, "commit the new lines in " + directory);
 }
 

@@ -21,22 +21,18 @@ namespace structures = understudy::structures;
 using session_map = structures::map<std::string, std::string>; // from a cookie to its user
 using job_queue = structures::queue<std::string>;
 
-// The last numbers replay what this service has stored before release 0.11.0. A new one has none.
-struct sessions : understudy::as_member<1, session_map, 2> {};
-struct limits : understudy::as_member<2, structures::limiter<>, 2> {};
-struct jobs : understudy::as_member<3, job_queue, 2> {};
-struct leases : understudy::as_member<4, structures::locks<>, 2> {};
+struct sessions : understudy::as_member<1, session_map> {};
+struct limits : understudy::as_member<2, structures::limiter<>> {};
+struct jobs : understudy::as_member<3, job_queue> {};
+struct leases : understudy::as_member<4, structures::locks<>> {};
 
 struct shop : understudy::combined<shop, sessions, limits, jobs, leases> {
-  /// The two rows continue the released versions of this service. A new service needs neither.
-  using versions = understudy::service_version<4, understudy::raises_member<2, jobs, 3>,
-                                               understudy::one_version_from<4>>;
+  using versions = understudy::service_version<1>;
 
   struct order {
     using reply = structures::job_id; ///< 0: the user has exceeded the rate
     std::string cookie;
     std::uint32_t permits = 40; ///< each second. A constant in `apply` could never change
-    using added = understudy::added_fields<4, &order::permits>;
   };
   struct plan_report {
     using reply = structures::job_id;

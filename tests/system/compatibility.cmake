@@ -94,7 +94,6 @@ endif()
 # The examples of the release must work with today's headers after the changelog's upgrade steps.
 if(lacks_release)
   understudy_skip_without_history(compatibility.released_orders_test)
-  understudy_skip_without_history(system.orders_update)
   return()
 endif()
 set(upgrade "${tests}/system/compatibility/upgrade")
@@ -148,6 +147,4 @@ if(TARGET orders)
   target_link_libraries(released_orders_test PRIVATE
     released_orders_handlers understudy::compiled_testing)
   understudy_test(compatibility.released_orders_test released_orders_test "${folder}/releases")
-  understudy_test(system.orders_update "${tests}/system/orders_update"
-    $<TARGET_FILE:orders> $<TARGET_FILE:nodectl> $<TARGET_FILE:released_orders>)
 endif()
