@@ -176,7 +176,8 @@ template <state_machine M>
 struct actors_options {
   std::vector<std::string> offers = {}; ///< as in `admin_options`, such as `cart/add`
   service_options service = {};
-  /// As `host_options::service_version`, for a service without a combined machine.
+  /// The version of a service without a combined machine. 0: the newest version of its kinds,
+  /// including those that it has retired.
   std::uint32_t version = 0;
   web::authorizer authorize = {}; ///< as in `admin_options`
 };
@@ -203,7 +204,11 @@ template <class M, class... Kinds, class... Shared>
   if (options.authorize)
     admin.authorize = std::move(options.authorize);
   const auto start = [&](service<M>& here) {
-    here.template host<Kinds...>({.service_version = options.version}, std::ref(shared)...);
+    auto version = options.version;
+    if constexpr (!combined_machine<M>)
+      if (version == 0)
+        version = hosting<Kinds...>::derived_version(here.node());
+    here.template host<Kinds...>({.service_version = version}, std::ref(shared)...);
   };
   return run_service<M>(argc, argv, start, std::move(options.service));
 }

@@ -15,13 +15,16 @@
 /// \endcode
 
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/named/mailboxes/derived_version.hpp>
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/named/named_self.hpp>
 
 #include <concepts>
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -151,6 +154,15 @@ template <class... Kinds, class... Shared>
 template <class... Kinds> struct understudy::detail::kind_hosting<true, Kinds...> {
   using machine = structures::mailboxes;
   using options = structures::host_options;
+
+  /// Returns the version of a service that has only these kinds. The node must be ready.
+  template <class M> [[nodiscard]] static std::uint32_t derived_version(const node<M>& on) {
+    using structures::mail::read_layouts;
+    const auto got = on.query(read_layouts{}, {consistency::local}).get();
+    return structures::detail::derived_version(
+        {{std::string{Kinds::kind_name}, outline_of_kind<Kinds>}...},
+        got ? got->recorded : structures::mail::layouts_by_kind{});
+  }
 
   template <class M, class... Shared>
   [[nodiscard]] static auto spawn(const node<M>& on, const options& how, Shared&... shared) {

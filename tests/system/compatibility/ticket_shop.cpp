@@ -15,6 +15,10 @@
 //   common    follows `separate` with `service_version`, and adds a field
 //   coupons1  has only a kind, without a combined machine
 //   coupons2  is its version 2
+//   vouchers  has two kinds with the versions 2 and 3, and derives its version from them
+//   hosted    has those kinds with separate versions, as `run_actors` had in release 0.11.0
+//   retired   is `vouchers` without the newer kind
+//   older     is `retired` without the message of version 2
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
@@ -191,9 +195,35 @@ struct login {
   std::chrono::steady_clock::time_point locked_until;
 };
 
-UNDERSTUDY_MESSAGES_OF(ticket_messages, login, v1::shop, v2::shop, v3::shop, v4::shop, v5::shop,
-                       separate::shop, common::shop, v1::seat, v2::seat, v3::seat, separate::seat,
-                       common::seat, v1::coupon, swapped::coupon)
+struct count_uses {
+  static constexpr std::uint32_t since = 2;
+  using reply = int;
+};
+
+template <class... Messages> struct voucher {
+  static constexpr std::string_view kind_name = "voucher";
+  using messages = us::commands<redeem, Messages...>;
+  void handle(redeem) { ++uses; }
+  [[nodiscard]] int handle(count_uses) const { return uses; }
+
+  int uses = 0;
+};
+using first_voucher = voucher<>;
+using counted_voucher = voucher<count_uses>;
+
+struct gift {
+  static constexpr std::string_view kind_name = "gift";
+  static constexpr std::uint32_t since = 3;
+  using messages = us::commands<redeem>;
+  void handle(redeem) { ++uses; }
+
+  int uses = 0;
+};
+
+UNDERSTUDY_MESSAGES_OF(ticket_messages, first_voucher, counted_voucher, gift, login, v1::shop,
+                       v2::shop, v3::shop, v4::shop, v5::shop, separate::shop, common::shop,
+                       v1::seat, v2::seat, v3::seat, separate::seat, common::seat, v1::coupon,
+                       swapped::coupon)
 
 template <class Shop, class... Kinds> int run(int argc, char** argv) {
   return us::run_actors<Shop, Kinds...>(
@@ -208,6 +238,17 @@ int run_without_host(int argc, char** argv) {
 
 template <std::uint32_t Version> int run_coupons(int argc, char** argv) {
   return us::run_actors<v1::coupon>(argc, argv, {.version = Version});
+}
+
+template <class... Kinds> int run_kinds(int argc, char** argv) {
+  return us::run_actors<Kinds...>(argc, argv);
+}
+
+int host_vouchers(int argc, char** argv) {
+  us::service_options options;
+  options.admin.api = us::describe<st::mailboxes, counted_voucher, gift>();
+  const auto start = [](us::service<st::mailboxes>& here) { here.host<counted_voucher, gift>(); };
+  return us::run_service<st::mailboxes>(argc, argv, start, options);
 }
 
 int main(int argc, char** argv) {
@@ -225,8 +266,12 @@ int main(int argc, char** argv) {
       {"common", run<common::shop, common::seat>},
       {"coupons1", run_coupons<1>},
       {"coupons2", run_coupons<2>},
-      {"logins", [](int count, char** words) { return us::run_actors<login>(count, words); }},
-      {"seats", [](int count, char** words) { return us::run_actors<v1::seat>(count, words); }},
+      {"vouchers", run_kinds<counted_voucher, gift>},
+      {"hosted", host_vouchers},
+      {"retired", run_kinds<counted_voucher>},
+      {"older", run_kinds<first_voucher>},
+      {"logins", run_kinds<login>},
+      {"seats", run_kinds<v1::seat>},
   };
   return builds.at(build_name())(argc, argv);
 }
