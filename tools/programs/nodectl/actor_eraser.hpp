@@ -38,7 +38,7 @@ public:
                         + (data_.prefix ? R"(,"is_prefix":true,"allows_all":true,)" : ",");
     std::string from;
     do { // each line reports a finished step, because the next step can fail
-      const auto done = service_.reply_to(service_.mail_command("erase_actors", "erase_names"),
+      const auto done = service_.reply_to(service_.mailboxes() + "erase_actors",
                                           fields + bytes_field("from", from));
       out_ << "erased " << done["states"].dump() << " states and " << done["messages"].dump()
            << " messages" << std::endl;

@@ -24,11 +24,11 @@ inline void print_abandoned(const json_tree& done, std::ostream& out) {
 /// Each function throws `command_end` if it fails.
 class actor_requests {
 public:
-  /// Reads those of the names with this prefix. A cluster has none before `finish-update`.
+  /// Reads those of the names with this prefix.
   actor_requests(data_client& service, const std::string& prefix) {
     const auto query = service.mailboxes() + "list_requests";
     std::string from;
-    for (bool has_more = service.lists_journals(); has_more; has_more = !from.empty()) {
+    for (bool has_more = true; has_more; has_more = !from.empty()) {
       const auto page = service.reply_to(query, bytes_field("prefix", prefix) + ','
                                                     + bytes_field("from", from));
       for (const auto& one : page["items"].items) {

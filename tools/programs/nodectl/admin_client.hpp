@@ -64,7 +64,7 @@ struct request {
     return text + web::target_text({{}, query});
   }
 
-  /// Returns true if a response names another cluster. Older releases name none.
+  /// Returns true if a response names another cluster. A node without a cluster names none.
   [[nodiscard]] bool excludes(const std::string& named) const {
     return !cluster.empty() && !named.empty() && named != cluster;
   }

@@ -25,8 +25,7 @@ struct aside_settler {
 
   /// Takes one command for each id. Returns the ids that it has skipped, each after a space.
   [[nodiscard]] std::string settle_each(std::span<const std::string> ids) const {
-    const auto command
-        = verb == "erase" ? service.mail_command("erase_aside", verb) : service.mailboxes() + verb;
+    const auto command = service.mailboxes() + (verb == "erase" ? "erase_aside" : verb);
     std::string skipped;
     for (const auto& id : ids) {
       const auto done = service.reply_to(command, bytes_field("id", id));
@@ -41,8 +40,6 @@ struct aside_settler {
 
   /// Takes ids that the cluster has listed. It skips those that are gone by now.
   void settle_all(std::span<const std::string> ids) const {
-    if (!service.has_switched())
-      return static_cast<void>(settle_each(ids));
     while (!ids.empty())
       ids = ids.subspan(settle_batch(ids.first(std::min(ids.size(), batch_size))));
   }

@@ -60,32 +60,6 @@ public:
     return {};
   }
 
-  [[nodiscard]] bool has(const std::string& name) { return !entry(name).items.empty(); }
-
-  /// Returns true if all nodes know the queries for journals. A leader of 0.10.0 cannot read them.
-  [[nodiscard]] bool lists_journals() {
-    if (!lists_journals_)
-      lists_journals_ = has(mailboxes() + "list_requests")
-                        && std::stoul(fetch(plain_request("status"))["protocol_in_use"].text)
-                               >= understudy::detail::structures_follow_since;
-    return *lists_journals_;
-  }
-
-  /// Returns true if the cluster can apply the newest commands of `mailboxes`.
-  [[nodiscard]] bool has_switched() {
-    if (!has_switched_)
-      has_switched_
-          = lists_journals()
-            && reply_to(mailboxes() + "list_requests", R"("from":"~")")["is_recorded"].text
-                   == "true";
-    return *has_switched_;
-  }
-
-  /// Returns `newer` if the cluster can apply it, and `older` before `finish-update`.
-  [[nodiscard]] std::string mail_command(const std::string& newer, const std::string& older) {
-    return mailboxes() + (has_switched() ? newer : older);
-  }
-
   /// Returns the beginning of the requests of each member with this structure, such as `mails.`.
   [[nodiscard]] std::vector<std::string> members_with(const std::string& structure) {
     std::vector<std::string> found;
@@ -185,8 +159,6 @@ private:
   std::ostream& err_;
   node_asker asker_;
   std::optional<json_tree> api_;
-  std::optional<bool> lists_journals_;
-  std::optional<bool> has_switched_;
 };
 
 } // namespace nodectl

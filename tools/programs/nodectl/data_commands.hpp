@@ -321,7 +321,7 @@ private:
   [[nodiscard]] json_tree delayed_messages() {
     json_tree all{json_tree::kind::array, {}, "delayed_messages"};
     const auto query = service_.mailboxes() + "list_delayed";
-    for (std::string after = "0"; service_.lists_journals(); after = all.items.back()["id"].text) {
+    for (std::string after = "0";; after = all.items.back()["id"].text) {
       const auto page = service_.reply_to(query, bytes_field("name", address()) + ','
                                                      + bytes_field("after", after));
       if (page["items"].items.empty())

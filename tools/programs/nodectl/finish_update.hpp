@@ -49,14 +49,12 @@ public:
       service_.refuse("nothing has changed, because " + changed
                       + " reports a difference; to switch anyway, pass --yes");
     // The restarts of the update have erased earlier results. The leader refuses a step if it must.
-    if (!steps.empty() && number_in(status["protocol_in_use"]) >= understudy::detail::proofs_since)
+    if (!steps.empty())
       static_cast<void>(state_comparison{told_, service_});
     for (const auto& step : steps) {
       take(step);
       out_ << "done: " << printable(step) << std::endl;
     }
-    if (!steps.empty())
-      await_hosts();
     for (const auto& step : steps.empty() ? steps : open_steps())
       if (step.starts_with("raise-kinds")) // with `service_version`, it is a part of `use-version`
         take(step);
@@ -87,19 +85,6 @@ private:
           changed = one["name"].text.empty() ? one["id"].text : one["name"].text;
       }
     return changed;
-  }
-
-  /// A host that has waited for the switch joins within a second, and may then add a step.
-  void await_hosts() {
-    const auto waits = [](const json_tree& member) {
-      return std::ranges::any_of(member["report"]["remarks"].items, [](const json_tree& one) {
-        return cause_of(one.text) == cause::host_waits;
-      });
-    };
-    wait_while([&] {
-      const auto status = service_.fetch(plain_request("status"));
-      return std::ranges::any_of(status["members"].items, waits);
-    });
   }
 
   template <class Condition> void wait_while(Condition holds) {

@@ -39,11 +39,11 @@ namespace detail {
   return is_true(view.own, "disk_full") ? "its disk is full" : text_in(view.report, "problem");
 }
 
-/// Returns a line if over 80 % of `sessions_max` are open. Older nodes do not report the limit.
+/// Returns a line if over 80 % of `sessions_max` are open.
 [[nodiscard]] inline std::string session_weakness(const nlohmann::json& status) {
   const auto open = number_in(status, "sessions");
   const auto limit = number_in(status, "sessions_max");
-  if (limit == 0 || 5 * open <= 4 * limit)
+  if (5 * open <= 4 * limit)
     return {};
   return "sessions: " + std::to_string(open) + " are open, and sessions_max is "
          + std::to_string(limit) + "; find the caller that leaks them, or raise the setting\n";

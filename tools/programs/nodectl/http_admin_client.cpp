@@ -22,6 +22,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <format>
 #include <limits>
 #include <optional>
 #include <string>
@@ -243,10 +244,9 @@ std::string text_of(const request& what, const admin_address& to, const std::str
     text += "Authorization: Bearer " + token + "\r\n";
   for (const auto& [name, value] : what.headers)
     text += name + ": " + value + "\r\n";
-  if (what.on_file) // without `Accept`, a node of release 0.10.0 sends a file without a date
-    text += std::string{"Accept: application/vnd.understudy.remains.2, */*\r\n"}
-            + understudy::web::protocol_header + ": " + std::to_string(understudy::protocol_newest)
-            + "\r\n";
+  if (what.on_file)
+    text
+        += std::format("{}: {}\r\n", understudy::web::protocol_header, understudy::protocol_newest);
   return text + "\r\n" + what.body;
 }
 

@@ -27,9 +27,6 @@ public:
       : told_{told}, service_{service}, out_{out} {}
 
   void run() {
-    const auto before = status();
-    if (number_in(before["protocol_in_use"]) < understudy::detail::purges_since)
-      service_.refuse("nothing was purged; first update all nodes, and run nodectl finish-update");
     const auto members = mailboxes();
     std::vector<std::string> answers;
     answers.reserve(members.size());

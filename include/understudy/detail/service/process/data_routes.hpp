@@ -301,15 +301,11 @@ private:
     append("compare", {settle::compare_states}, limit, reply);
   }
 
-  /// See `settle`. Before the switch, such an entry finds no session, and changes nothing.
+  /// Appends one of the special entries of `settle`.
   void append(const std::string& name, settle what, interval limit, const http_reply& reply) {
     node_.send(what, limit, [name, reply](const expected<understudy::reply>& got) {
       if (got)
         reply({.body = dump({{"done", name}, {"index", got->index.value}})});
-      else if (got.error().code == errc::session_unknown)
-        reply(error_answer("version_not_in_use", name
-                                                     + " needs protocol version 12: update all "
-                                                       "nodes, and run nodectl finish-update"));
       else
         reply(error_answer(got.error()));
     });
