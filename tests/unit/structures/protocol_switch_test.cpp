@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Clusters that begin with protocol 11 switch their structures to the versions of protocol 12.
+// The raise of data with protocol 11 switches its structures to the versions of protocol 12.
 
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/runtime/recovery/refounding.hpp>
 #include <understudy/detail/runtime/status/open_steps.hpp>
 #include <understudy/detail/testing/simulator/simulated_cluster.hpp>
 #include <understudy/structures/combined.hpp>
@@ -22,6 +23,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace protocol_switch_test {
@@ -61,21 +63,70 @@ struct adopting : combined<adopting<Released, Next>, sole_jobs<Released>, sums<0
 
 const job_queue::set_paused pause{"mail"};
 
-/// Three durable nodes. They begin with `protocol`, and know all protocols after a restart.
+/// Returns the configuration that three durable nodes of the build `M` have left with protocol 11.
+template <class M> [[nodiscard]] configuration old_roster() {
+  configuration in{.cluster = {7},
+                   .machine_version = version_of<M>,
+                   .protocol_version = 11,
+                   .layout = wire::detail::types_of(*make_port<M>()).record_in(version_of<M>)};
+  for (std::uint64_t i = 1; i <= 3; ++i) {
+    const auto name = "n" + std::to_string(i);
+    in.members.push_back({.id = {i},
+                          .name = name,
+                          .address = name,
+                          .start = i,
+                          .entered = {i},
+                          .durable = true,
+                          .protocol_version = 11,
+                          .machine_version = version_of<M>});
+    in.voters.push_back({i});
+  }
+  return in;
+}
+
+/// Returns a log with `roster`, the entries at which its members have entered, and `commands`.
+[[nodiscard]] recovered_state old_log(const configuration& roster,
+                                      const std::vector<bytes>& commands = {}) {
+  recovered_state log{.vote = {{1}, roster.voters.front()}};
+  const auto add = [&](payload what) {
+    log.entries.push_back({{log.entries.size() + 1}, {1}, {}, share(std::move(what))});
+  };
+  add(std::make_shared<const configuration>(roster));
+  add(no_op{});
+  add(no_op{});
+  add(open_session{});
+  const session_id session{log.entries.size()};
+  for (std::uint64_t number = 1; number <= commands.size(); ++number)
+    add(command{session, {number}, {number}, commands[number - 1]});
+  return log;
+}
+
+/// Returns the reason for which a start or a join refuses `Build`, or an empty text.
+template <class Build> [[nodiscard]] std::string refusal(const configuration& in) {
+  const auto types = wire::detail::types_of(*make_port<Build>());
+  const auto good = detail::check_build(types, version_of<Build>, in);
+  return good ? "" : good.error().detail;
+}
+
+/// Three durable nodes.
 template <class M> class update : public testing::simulation<M> {
 public:
-  explicit update(std::uint32_t protocol, std::uint64_t seed = 1)
-      : testing::simulation<M>{{.durable = 1, .digest_every = 1}, seed} {
-    limit_protocol(protocol);
+  /// Bootstraps a new cluster.
+  update() : testing::simulation<M>{{.durable = 1, .digest_every = 1}, 1} {
     all = {this->found("a")};
     all.push_back(this->enter("b"));
     all.push_back(this->enter("c"));
     rest();
-    limit_protocol(protocol_newest);
   }
 
-  void limit_protocol(std::uint32_t protocol) {
-    this->cluster().protocol = [protocol](const member&) { return protocol; };
+  /// Opens old data, which the leader raises.
+  explicit update(const configuration& old, const std::vector<bytes>& commands = {},
+                  std::uint64_t seed = 1)
+      : testing::simulation<M>{{.durable = 1, .digest_every = 1}, seed} {
+    for (const auto& one : old.members)
+      all.push_back(this->cluster().resume_from(one, old_log(old, commands)));
+    rest();
+    rest();
   }
 
   void rest() {
@@ -107,96 +158,80 @@ public:
     return got ? "" : got.error().detail;
   }
 
-  /// Returns the reason for which a start or a join refuses `Build`, or an empty text.
-  template <class Build> [[nodiscard]] std::string refusal() {
-    const auto types = wire::detail::types_of(*make_port<Build>());
-    const auto good = detail::check_build(types, version_of<Build>, in_use());
-    return good ? "" : good.error().detail;
-  }
-
   std::vector<member_id> all;
 };
 
 } // namespace
 
-TEST_CASE("one entry raises all structures, after an update with a rollback and snapshots") {
+TEST_CASE("the raise of old data gives all structures their newest versions") {
+  using service = shop<0, 1>;
+  const auto take = to_member<rates<1>>(rate_limiter::take{"a", {100, 1h}});
+  const auto push = to_member<jobs<0>>(job_queue::push{"mail"});
   const auto seeds = test_support::number_from("UNDERSTUDY_STRUCTURE_SEEDS", 4);
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
-    update<shop<0, 1>> run{11, seed};
+    update<service> run{old_roster<service>(),
+                        {encode_command<service>(take), encode_command<service>(push)},
+                        seed};
     const auto use = [&] {
-      CHECK(run.error_of(to_member<rates<1>>(rate_limiter::take{"a", {100, 1h}})).empty());
-      CHECK(run.error_of(to_member<jobs<0>>(job_queue::push{"mail"})).empty());
+      CHECK(run.error_of(take).empty());
+      CHECK(run.error_of(push).empty());
+      CHECK(run.error_of(to_member<jobs<0>>(pause)).empty());
       run.snapshot_now(run.all[seed % 3]);
       run.rest();
     };
     use();
-    run.restart(run.all[0]);
-    run.rest();
-    run.limit_protocol(11);
-    run.restart(run.all[0]);
-    run.rest();
-    run.limit_protocol(protocol_newest);
+    CHECK(run.in_use().protocol_version == protocol_oldest);
     run.restart_all();
-    use();
-    CHECK(run.error_of(to_member<jobs<0>>(pause)).c_str() == Contains{"nodectl finish-update"});
-    CHECK(detail::update_steps(run.in_use()) == std::vector<std::string>{"use-protocol 12"});
-
     run.request(use_protocol_version{});
-    CHECK(run.error_of(to_member<jobs<0>>(pause)).empty());
-    use();
-    run.restart_all();
     run.enter("d");
     use();
-    CHECK(run.error_of(to_member<jobs<0>>(pause)).empty());
     CHECK(detail::update_steps(run.in_use()).empty());
     run.check_all();
   }
 }
 
-TEST_CASE("a build whose number has changed or is gone is refused, before and after the switch") {
-  update<shop<2, 2>> run{11};
-  CHECK(run.refusal<shop<2, 0>>().c_str() == Contains{"Restore the number that its tag had"});
-  for (const bool has_switched : {false, true}) {
-    CAPTURE(has_switched);
-    CHECK(run.refusal<shop<2, 2>>().empty());
-    CHECK(run.refusal<shop<0, 2>>().c_str() == Contains{"the cluster has used version 2"});
-    CHECK(run.refusal<shop<3, 2>>().c_str() == Contains{"the cluster has used version 2"});
-    CHECK(run.refusal<shop<2, 2, 0>>().empty()); // both versions have the same rules
-    run.restart_all();
-    run.request(use_protocol_version{});
+TEST_CASE("a build whose number has changed or is gone is refused, before and after the raise") {
+  using service = shop<2, 2>;
+  const auto old = old_roster<service>();
+  CHECK(refusal<shop<2, 0>>(old).c_str() == Contains{"Restore the number that its tag had"});
+  const auto opened = update<service>{old}.in_use();
+  const auto restored = refound({.kept = old_log(old)}, {.id = {9}}, {8}, make_port<service>());
+  REQUIRE(restored);
+  CHECK(restored->base->members.content->numbers == opened.numbers);
+  for (const auto& in : {old, opened}) {
+    CAPTURE(in.protocol_version);
+    CHECK(refusal<service>(in).empty());
+    CHECK(refusal<shop<0, 2>>(in).c_str() == Contains{"the cluster has used version 2"});
+    CHECK(refusal<shop<3, 2>>(in).c_str() == Contains{"the cluster has used version 2"});
+    CHECK(refusal<shop<2, 2, 0>>(in).empty()); // both versions have the same rules
   }
-  CHECK(run.refusal<shop<2, 0>>().c_str() == Contains{"the cluster has used version 2"});
-  CHECK(run.refusal<shop<2, 1>>().c_str() == Contains{"the cluster has used version 2"});
+  CHECK(refusal<shop<2, 0>>(opened).c_str() == Contains{"the cluster has used version 2"});
+  CHECK(refusal<shop<2, 1>>(opened).c_str() == Contains{"the cluster has used version 2"});
 }
 
 TEST_CASE("the numbers of earlier versions of a service are checked too") {
-  update<before_raise> run{11};
-  const std::vector<entry> log{
-      {{1}, {1}, {}, share(std::make_shared<const configuration>(run.in_use()))}};
+  const auto log = old_log(old_roster<before_raise>()).entries;
   const auto check_log = [&]<class Build>(Build build, bool overrides) {
     return detail::check_numbers_in_log(wire::detail::types_of(*make_port(build), overrides), log);
   };
   CHECK(check_log(raised<2>{}, false));
   CHECK_FALSE(check_log(raised<0>{}, false));
   CHECK(check_log(raised<0>{}, true));
-  run.use_other_build<raised<2>>();
-  run.restart_all();
-  run.request(use_machine_version{2});
-  run.request(use_protocol_version{});
-  CHECK(run.refusal<raised<2>>().empty());
-  CHECK(run.refusal<raised<0>>().c_str() == Contains{"version 2, and 3 from version 2 of"});
+  const auto opened = update<raised<2>>{old_roster<raised<2>>()}.in_use();
+  CHECK(refusal<raised<2>>(opened).empty());
+  CHECK(refusal<raised<0>>(opened).c_str() == Contains{"version 2, and 3 from version 2 of"});
 }
 
 TEST_CASE("a new cluster needs no number, and ignores those of its program") {
-  update<shop<1, 1>> run{protocol_newest};
+  update<shop<1, 1>> run;
   CHECK(run.error_of(to_member<jobs<1>>(pause)).empty());
-  CHECK(run.refusal<shop<0, 0, 0>>().empty());
-  CHECK(run.refusal<shop<3, 2>>().empty());
+  CHECK(refusal<shop<0, 0, 0>>(run.in_use()).empty());
+  CHECK(refusal<shop<3, 2>>(run.in_use()).empty());
 }
 
 TEST_CASE("the new cluster of a sole structure has version 1, and version 2 adopts it") {
-  update<job_queue> run{protocol_newest};
+  update<job_queue> run;
   CHECK(run.error_of(pause).empty());
   CHECK(detail::update_steps(run.in_use()).empty());
   run.request(use_machine_version{3}); // the step of a released program
@@ -212,19 +247,18 @@ TEST_CASE("the new cluster of a sole structure has version 1, and version 2 adop
   run.request(use_machine_version{2});
   CHECK(run.in_use().machine_version == 2);
   CHECK(run.error_of(pause).empty());
-  CHECK(run.refusal<job_queue>().c_str() == Contains{"has only one of its structures"});
+  CHECK(refusal<job_queue>(run.in_use()).c_str() == Contains{"has only one of its structures"});
 }
 
 TEST_CASE("an older cluster of a sole structure keeps its version, which its adoption names") {
-  update<job_queue> run{11};
-  run.restart_all();
-  CHECK(detail::update_steps(run.in_use()) == std::vector<std::string>{"use-protocol 12"});
+  update<job_queue> run{old_roster<job_queue>()};
   run.request(use_protocol_version{});
   CHECK(run.in_use().machine_version == 3);
   CHECK(detail::update_steps(run.in_use()).empty());
-  CHECK(run.refusal<job_queue>().empty());
-  CHECK(run.refusal<adopting<3, 4>>().empty());
-  CHECK(run.refusal<adopting<0, 4>>().c_str() == Contains{"the cluster has used version 3"});
+  CHECK(refusal<job_queue>(run.in_use()).empty());
+  CHECK(refusal<adopting<3, 4>>(run.in_use()).empty());
+  CHECK(refusal<adopting<0, 4>>(run.in_use()).c_str()
+        == Contains{"the cluster has used version 3"});
 }
 
 TEST_CASE("a state machine stops at a switch that shows its number to be wrong") {

@@ -71,7 +71,7 @@ struct cluster : test_support::scripted_cluster {
 } // namespace
 
 TEST_CASE("Z8: data of each protocol version is raised, and then the members declare their zones") {
-  for (const std::uint32_t protocol : {1U, 6U, 7U, 8U, 9U, 10U}) {
+  for (const std::uint32_t protocol : {1U, 6U, 7U, 8U, 9U, 10U, 11U}) {
     CAPTURE(protocol);
     cluster x{{.protocol = protocol, .members = 4}, protocol};
     x.old.start_in(x.run);
@@ -92,7 +92,7 @@ TEST_CASE("old data is raised without a dead member, which is then replaced") {
         [&] {
           return std::ranges::all_of(x.run.nodes(), [&](auto id) { return x.is_raised(id); });
         },
-        3s);
+        5s);
     CHECK(x.mark(x.run.leader(), x.old.dead()) == standing::present);
     x.check_service();
     CHECK_FALSE(x.mark(x.run.leader(), x.old.dead()));

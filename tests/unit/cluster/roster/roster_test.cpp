@@ -51,7 +51,7 @@ TEST_CASE("from protocol 12 on, voters with directories keep all other members p
   base.members[0].durable = true;
   base.protocol_version = 11;
   const enter_member in_memory{{.id = {7}}};
-  CHECK_FALSE(apply(base, in_memory, {30})->members[3].pinned);
+  CHECK_FALSE(detail::pin_in_memory(base).members[1].pinned);
   base = apply(base, use_protocol_version{12}, {30}).value();
   CHECK(base.members[1].pinned);
   CHECK(apply(base, in_memory, {31})->members[3].pinned);
@@ -244,18 +244,18 @@ TEST_CASE("U2: a node can neither enter with nor declare a version below the one
   for (auto& m : base.members)
     m.machine_version = 3;
   base.machine_version = 2;
-  base.protocol_version = 11;
+  base.protocol_version = 12;
   const auto newcomer
       = [](std::uint32_t version) { return enter_member{{.id = {7}, .machine_version = version}}; };
   CHECK(code_of(apply(base, newcomer(1), {9})) == errc::version_unsupported);
   CHECK(apply(base, newcomer(2), {9})->members.back().machine_version == 2);
 
-  const auto older = apply(base, declare_versions{{2}, 11, 2}, {9});
+  const auto older = apply(base, declare_versions{{2}, 12, 2}, {9});
   REQUIRE(older.has_value());
   CHECK(older->members[1].machine_version == 2);
-  CHECK(older->members[1].protocol_version == 11);
-  CHECK(*apply(*older, declare_versions{{2}, 11, 2}, {9}) == *older);
-  const auto refused = apply(*older, declare_versions{{2}, 11, 1}, {9});
+  CHECK(older->members[1].protocol_version == 12);
+  CHECK(*apply(*older, declare_versions{{2}, 12, 2}, {9}) == *older);
+  const auto refused = apply(*older, declare_versions{{2}, 12, 1}, {9});
   REQUIRE(code_of(refused) == errc::version_unsupported);
   CHECK(refused.error().detail
         == "the cluster uses version 2 of the state machine, but member 2 knows it only up to "
@@ -367,23 +367,23 @@ TEST_CASE("a member keeps its place when its address changes") {
 
 TEST_CASE("a protocol version is used once every member knows it, and for good") {
   configuration base{.cluster = {1},
-                     .members = {{.id = {1}, .protocol_version = 12},
-                                 {.id = {2}, .status = standing::evicted, .protocol_version = 11}},
+                     .members = {{.id = {1}, .protocol_version = 13},
+                                 {.id = {2}, .status = standing::evicted, .protocol_version = 12}},
                      .voters = {{1}, {2}},
-                     .protocol_version = 11};
-  CHECK(apply(base, use_protocol_version{12}, {9}).error()
-        == failure{errc::version_unsupported, "member 2 knows the protocol only up to version 11, "
-                                              "not 12: update the node first"});
-  CHECK(*apply(base, use_protocol_version{11}, {9}) == base);
+                     .protocol_version = 12};
+  CHECK(apply(base, use_protocol_version{13}, {9}).error()
+        == failure{errc::version_unsupported, "member 2 knows the protocol only up to version 12, "
+                                              "not 13: update the node first"});
+  CHECK(*apply(base, use_protocol_version{12}, {9}) == base);
 
-  base = *apply(base, declare_versions{{2}, 12, 1}, {9});
-  CHECK(apply(base, declare_versions{{2}, 11, 1}, {10}));
-  const auto next = *apply(base, use_protocol_version{12}, {10});
-  CHECK(next.protocol_version == 12);
-  CHECK(*apply(next, use_protocol_version{12}, {11}) == next);
-  CHECK(code_of(apply(next, use_protocol_version{11}, {11})) == errc::invalid_option);
-  CHECK(code_of(apply(next, declare_versions{{2}, 11, 1}, {11})) == errc::version_unsupported);
-  CHECK(code_of(apply(next, enter_member{{.id = {3}, .protocol_version = 11}}, {11}))
+  base = *apply(base, declare_versions{{2}, 13, 1}, {9});
+  CHECK(apply(base, declare_versions{{2}, 12, 1}, {10}));
+  const auto next = *apply(base, use_protocol_version{13}, {10});
+  CHECK(next.protocol_version == 13);
+  CHECK(*apply(next, use_protocol_version{13}, {11}) == next);
+  CHECK(code_of(apply(next, use_protocol_version{12}, {11})) == errc::invalid_option);
+  CHECK(code_of(apply(next, declare_versions{{2}, 12, 1}, {11})) == errc::version_unsupported);
+  CHECK(code_of(apply(next, enter_member{{.id = {3}, .protocol_version = 12}}, {11}))
         == errc::version_unsupported);
 
   for (auto& m : base.members)
@@ -401,15 +401,16 @@ TEST_CASE("old data accepts only its raise, which counts absent members as updat
       .protocol_version = 1};
   for (const auto& early : std::vector<roster_change>{
            enter_member{{.id = {3}, .zone = "east"}}, declare_zone{{1}, "east"},
-           mark_member{.who = {1}, .stopping = true}, pin_member{{1}}, use_protocol_version{10},
+           mark_member{.who = {1}, .stopping = true}, pin_member{{1}}, use_protocol_version{11},
+           declare_versions{{2}, protocol_newest, 1},
            declare_versions{{1}, declare_versions::of_layout}})
     CHECK(apply(old, early, {9}).error() == awaited_raise(old));
-  CHECK(apply(old, declare_versions{{2}, protocol_newest, 1}, {9})->awaits_raise());
   CHECK(code_of(apply(old, use_protocol_version{}, {9})) == errc::version_unsupported);
 
   auto raised = old;
   raised.protocol_version = raised.members[1].protocol_version = protocol_oldest;
-  CHECK(apply(old, use_protocol_version{protocol_oldest}, {9}) == raised);
+  raised.numbers = {1, {{.member = 3, .version = 2}}};
+  CHECK(apply(old, use_protocol_version{protocol_oldest, raised.numbers.rows}, {9}) == raised);
   CHECK(complaints(raised).empty());
 }
 

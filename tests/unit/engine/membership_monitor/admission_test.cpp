@@ -203,8 +203,8 @@ TEST_CASE("an old release is refused with the reason, and receives no configurat
   b.run(1s);
   CHECK(b.state(2) == membership::failed);
   CHECK(b.obstacle(2)
-        == failure{errc::version_unsupported, "the cluster uses version 12 of the protocol, but "
-                                              "member 2 knows it only up to version 11: update the "
+        == failure{errc::version_unsupported, "the cluster uses version 13 of the protocol, but "
+                                              "member 2 knows it only up to version 12: update the "
                                               "node"});
   CHECK(std::ranges::none_of(b.sent, [](const letter& l) {
     const auto* reply = l.what.as<enter_reply>();

@@ -330,7 +330,7 @@ TEST_CASE("the new cluster raises an old protocol version, and keeps one that it
   auto first = made_of({1}, {1});
   first.protocol_version = 1;
   log.left.kept.entries.push_back(entry_of(1, 1, first));
-  for (const std::uint32_t stored : {1U, 6U, 10U, protocol_oldest})
+  for (const std::uint32_t stored : {1U, 6U, 11U, protocol_oldest})
     CHECK(in_use_after(stored, founder) == protocol_oldest);
   CHECK(in_use_after(protocol_newest, founder) == protocol_newest);
   auto previous = founder;

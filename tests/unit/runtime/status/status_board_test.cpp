@@ -226,7 +226,7 @@ TEST_CASE("a node is not ready before the raise of old data, and names the remed
   write(board, view_of(std::make_shared<const configuration>(old)));
   CHECK_FALSE(board.read().ready);
   CHECK(why_not_ready(board.read()) == awaited_raise(old).detail);
-  CHECK(awaited_raise(old).detail.ends_with("nodectl use-protocol 11"));
+  CHECK(awaited_raise(old).detail.ends_with("nodectl use-protocol 12"));
   write(board, view_of(four()));
   CHECK(board.read().ready);
 }

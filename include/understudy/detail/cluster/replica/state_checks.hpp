@@ -46,6 +46,11 @@ public:
     return {drafts_.begin(), drafts_.end()};
   }
 
+  [[nodiscard]] bool empty() const {
+    const std::lock_guard lock{mutex_};
+    return !first_.judge && added_.empty();
+  }
+
   /// Returns the first failure.
   [[nodiscard]] expected<void> run(const machine_port& on) const {
     const std::lock_guard lock{mutex_};

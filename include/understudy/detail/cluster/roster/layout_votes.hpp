@@ -150,7 +150,7 @@ namespace understudy::detail {
                                              + rows + "` in `versions`");
 }
 
-/// Returns the declaration of `drafts`, which ascend. An older leader refuses it for its version.
+/// Returns the declaration of `drafts`, which ascend.
 [[nodiscard]] inline recorded_layout declaration_of(const std::vector<std::uint64_t>& drafts,
                                                     std::uint32_t version) {
   return {version, layout_draft::of(0, 0), wire::encode(drafts)};

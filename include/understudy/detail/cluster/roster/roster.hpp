@@ -20,6 +20,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -70,13 +71,11 @@ inline constexpr std::size_t zone_name_limit = 63;
 
 /// Returns the error for a request that has to wait until `in.awaits_raise()` is false.
 [[nodiscard]] inline failure awaited_raise(const configuration& in) {
-  const auto oldest = std::to_string(protocol_oldest);
-  return {errc::busy, "the cluster uses protocol version " + std::to_string(in.protocol_version)
-                          + ", but this release serves from version " + oldest
-                          + " on. The leader raises it after its replay, unless it reports a "
-                            "changed rule or runs an earlier release. "
-                            "To raise it anyway, run nodectl use-protocol "
-                          + oldest};
+  return {errc::busy,
+          std::format("the cluster uses protocol version {0}, but this release serves from version "
+                      "{1} on. The leader raises it after its replay, unless it reports a changed "
+                      "rule. To raise it anyway, run nodectl use-protocol {1}",
+                      in.protocol_version, protocol_oldest)};
 }
 
 /// Returns true if `in` records that `id` has left the roster.
@@ -424,11 +423,8 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   return next;
 }
 
-/// Returns true if `what` may change a configuration that awaits its raise. A member may declare
-/// its build, because the leader of an earlier release raises the version only after that.
-[[nodiscard]] inline bool may_precede_raise(const roster_change& what) {
-  if (const auto* build = std::get_if<declare_versions>(&what))
-    return build->protocol_version != declare_versions::of_layout;
+/// Returns true if `what` is the raise, which must precede all other changes of old data.
+[[nodiscard]] inline bool is_raise(const roster_change& what) {
   const auto* use = std::get_if<use_protocol_version>(&what);
   return use != nullptr && use->version >= protocol_oldest;
 }
@@ -449,7 +445,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 ///   a version is older than the one in use.
 [[nodiscard]] inline expected<configuration> apply(const configuration& base,
                                                    const roster_change& what, log_index at) {
-  if (base.awaits_raise() && !detail::may_precede_raise(what))
+  if (base.awaits_raise() && !detail::is_raise(what))
     return tl::unexpected{awaited_raise(base)};
   return std::visit([&](const auto& one) { return detail::changed(base, one, at); }, what)
       .map(detail::pin_in_memory);

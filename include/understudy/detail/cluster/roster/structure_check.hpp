@@ -33,13 +33,19 @@ namespace understudy::detail {
   return all;
 }
 
+/// Returns the record of the numbers for a cluster that continues `in` with protocol 12 or later.
+[[nodiscard]] inline structure_numbers numbers_after(const configuration& in,
+                                                     const structure_list& own) {
+  return in.protocol_version >= structures_follow_since
+             ? in.numbers
+             : structure_numbers{in.machine_version, numbers_of(own, in.machine_version)};
+}
+
 /// Returns the version of the state machine that `build` declares in a cluster. A sole structure
 /// declares the version in use, because only a build that has adopted it can raise that.
 [[nodiscard]] inline std::uint32_t declared_version(const member& build, const structure_list& own,
                                                     const configuration& in) {
-  return own.is_sole && build.protocol_version >= structures_follow_since
-             ? std::min(build.machine_version, in.machine_version)
-             : build.machine_version;
+  return own.is_sole ? std::min(build.machine_version, in.machine_version) : build.machine_version;
 }
 
 /// Returns the version with which the cluster of a sole structure begins: 1, or the newest mark of
@@ -51,7 +57,7 @@ namespace understudy::detail {
 
 /// Gives the first configuration of a sole structure that version.
 inline void count_from_one(configuration& first, const wire::detail::build_types& own) {
-  if (!own.structures.is_sole || first.protocol_version < structures_follow_since)
+  if (!own.structures.is_sole)
     return;
   first.machine_version = std::min(first.machine_version, first_version_of(own));
   first.numbers = {first.machine_version, numbers_of(own.structures, first.machine_version)};

@@ -9,6 +9,7 @@
 
 #include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/detail/cluster/roster/layout_votes.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/protocol_raise.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/admission.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
 #include <understudy/detail/engine/membership_monitor/founding/alone.hpp>
@@ -82,11 +83,18 @@ public:
   /// Takes a reply to the request for admission. Returns an error that ends all attempts, if any.
   [[nodiscard]] std::optional<failure> heard(member_id from, const enter_reply& what, instant now,
                                              outbox& out) {
-    if (state_ == membership::entering && what.code == errc::none && what.roster.content)
-      if (const auto good = detail::check_build(options_->types, options_->self.machine_version,
-                                                *what.roster.content);
+    if (state_ == membership::entering && what.code == errc::none && what.roster.content) {
+      const auto& in = *what.roster.content;
+      if (in.awaits_raise()) { // only an older leader admits a node before the raise
+        const auto leader = what.leader ? what.leader : from;
+        out.send(leader, order_request{{1}, mark_member{options_->self.id, standing::leaving}});
+        return detail::older_member_runs(in, leader);
+      }
+      if (const auto good
+          = detail::check_build(options_->types, options_->self.machine_version, in);
           !good)
         return good.error();
+    }
     return entering_.heard(from, what, now, out);
   }
 

@@ -26,8 +26,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <string>
-#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -88,18 +86,6 @@ public:
     hand_back_.pump(s, giver_.last(), must_stay_);
   }
 
-  /// Raises the data of an earlier release to `protocol_oldest`, once this node has replayed its
-  /// log. A changed rule stops the state machine before that, so the previous build can return.
-  void raise_protocol(monitor_context s) {
-    if (s.view.applied < s.view.led_from || std::exchange(has_raised_, true))
-      return;
-    s.out.tell(
-        change_roster{.what = use_protocol_version{protocol_oldest}, .id = s.tickets.next()});
-    s.note(decision::instruction, s.self,
-           "raises the protocol from version " + std::to_string(s.roster().protocol_version)
-               + " to " + std::to_string(protocol_oldest));
-  }
-
   /// Returns true if a handover would delay the replacement of a voter.
   [[nodiscard]] bool must_stay() const { return must_stay_; }
 
@@ -157,7 +143,6 @@ private:
   detail::stop_handler stops_;
   std::map<member_id, instant> stalled_at_; ///< the last time at which each disk was stalled
   bool must_stay_ = false;
-  bool has_raised_ = false;
 };
 
 } // namespace understudy

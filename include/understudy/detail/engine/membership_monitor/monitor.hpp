@@ -17,6 +17,7 @@
 #include <understudy/detail/engine/membership_monitor/administration/lag_watch.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/layout_watch.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/orders.hpp>
+#include <understudy/detail/engine/membership_monitor/administration/protocol_raise.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/settings_watch.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/silence_reporter.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/state_watch.hpp>
@@ -154,8 +155,9 @@ public:
       leadership_->asked_for_seat(from, view_);
   }
 
-  void on(member_id from, presence& what, instant now, outbox&) {
+  void on(member_id from, presence& what, instant now, outbox& out) {
     signs_.saw(from, now);
+    raise_.on_presence(from, context_at(now, out));
     links_.heard(from, what, now);
   }
 
@@ -317,14 +319,17 @@ public:
       if (leadership_)
         lead(s);
       silences_.pump(*options_, s);
-      version_watch_.pump(s, requests_);
-      if (!view_.committed.content->awaits_raise())
+      if (!awaiting_raise()) {
+        version_watch_.pump(s, requests_);
         layouts_.pump(*options_, s, requests_);
+      }
       if (!leaver_.has_begun() && !leaver_.stop().is_announced())
         leader_zone_.pump(s, links_, options_->election_timeout,
                           leadership_ && leadership_->must_stay());
-      divergences_.pump(s);
-      states_.pump(options_->compare_states_every, s);
+      if (!awaiting_raise()) { // the replies and states of old data prove no difference
+        divergences_.pump(s);
+        states_.pump(options_->compare_states_every, s);
+      }
       admin_.hold_switch(options_->accepts_replay ? "" : states_.problem(s));
       for (const auto who : ends_.pump(s))
         detail::silence_reporter::report_end(who, *options_, s, ends_);
@@ -337,7 +342,7 @@ public:
       start_.remind_through_voters(presence_pause(), now, out);
     }
     if (is_member() || start_.newcomer().accepted())
-      reminders_.repeat(reminder::of_presence, presence_pause(), links_.report(s.self), s);
+      report_presence(s);
     requests_.pump(s, admin_, probe_.relay());
     admin_.pump(s);
     requests_.collect(s, admin_);
@@ -394,7 +399,7 @@ private:
   /// Runs the tasks of the leader, and replies to the members whose stops are decided.
   void lead(monitor_context s) {
     if (s.roster().awaits_raise())
-      return leadership_->raise_protocol(s);
+      return raise_.lead(s);
     leadership_->pump(s, leaver_.has_begun(), leaver_.is_handing_over(), shutdowns_);
     const stop_decided reply{view_.committed.index};
     for (const auto id : leadership_->take_decided(view_))
@@ -404,6 +409,21 @@ private:
         leaver_.stop().heard(reply);
         s.out.wake(s.now);
       }
+  }
+
+  /// Returns this node's configuration if it awaits its raise, and otherwise null. A newcomer may
+  /// pass such a configuration while it catches up, but is not in it.
+  [[nodiscard]] const configuration* awaiting_raise() const {
+    const auto& in = view_.committed.content ? view_.committed.content : view_.newest.content;
+    return in && in->awaits_raise() && find(*in, options_->self.id) ? in.get() : nullptr;
+  }
+
+  /// Shows the leader that this node runs.
+  void report_presence(monitor_context s) {
+    if (const auto* old = awaiting_raise(); old && !view_.leads)
+      return raise_.follow(*old, presence_pause(), requests_, s);
+    raise_.withdraw(requests_);
+    reminders_.repeat(reminder::of_presence, presence_pause(), links_.report(s.self), s);
   }
 
   /// Sends the leader a changed `stop_report` at once, and then repeats it.
@@ -572,6 +592,7 @@ private:
   leaver leaver_;
   settings_watch settings_watch_;
   version_watch version_watch_;
+  detail::protocol_raise raise_{options_};
   detail::layout_watch layouts_ = {};
   leader_zone_keeper leader_zone_ = {};
   divergence_watch divergences_{options_->compares_digests, options_->accepts_replay};

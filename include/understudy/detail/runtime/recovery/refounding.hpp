@@ -193,8 +193,8 @@ refound(const remains& from, member founder, cluster_id cluster,
     add(close_session{id});
   founder.entered = at.next();
   founder.status = standing::present;
-  founder.machine_version
-      = detail::declared_version(founder, state.machine().kind().structures, *old);
+  const auto& structures = state.machine().kind().structures;
+  founder.machine_version = detail::declared_version(founder, structures, *old);
   configuration content{.cluster = cluster,
                         .rules = old->rules,
                         .members = {founder},
@@ -203,7 +203,7 @@ refound(const remains& from, member founder, cluster_id cluster,
                         .protocol_version = std::max(old->protocol_version, protocol_oldest),
                         .leader_zone = old->leader_zone,
                         .layout = old->layout,
-                        .numbers = old->numbers};
+                        .numbers = detail::numbers_after(*old, structures)};
   const auto first = std::make_shared<const configuration>(std::move(content));
   add(configuration_ptr{first});
   apply_entries end{std::move(last)};

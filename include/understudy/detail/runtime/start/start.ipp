@@ -30,6 +30,7 @@
 #include <understudy/detail/runtime/api/start.hpp>
 #include <understudy/detail/runtime/parts/part_checks.hpp>
 #include <understudy/detail/runtime/recovery/directory_keeper.hpp>
+#include <understudy/detail/runtime/recovery/old_data_check.hpp>
 #include <understudy/detail/runtime/start/node_start.hpp>
 #include <understudy/detail/runtime/start/start_backup.hpp>
 #include <understudy/detail/runtime/timing/profiles.hpp>
@@ -185,6 +186,9 @@ start_incarnation(caf::actor_system& system, node_inputs options, hosted_machine
                    : begin_node(options, random, system, kind.version, kind.service);
   if (!start)
     return tl::unexpected<failure>{std::move(start.error())};
+  if (auto good = check_before_raise(start->found, *what.machine, *what.checks, options.on_loading);
+      !good)
+    return tl::unexpected<failure>{std::move(good.error())};
   const auto& self = start->self;
   const auto inputs = inputs_of(options, *start, what);
   auto shared = std::make_shared<node_context>(

@@ -22,9 +22,9 @@ namespace understudy {
 /// The newest protocol version that this release knows.
 inline constexpr std::uint32_t protocol_newest = 13;
 /// The oldest version that peers may use, and in which a cluster serves.
-inline constexpr std::uint32_t protocol_oldest = 11;
+inline constexpr std::uint32_t protocol_oldest = 12;
 /// The release that can update a cluster from any earlier version to `protocol_oldest`.
-inline constexpr const char* release_of_oldest_protocol = "0.10.0";
+inline constexpr const char* release_of_oldest_protocol = "0.11.0";
 
 /// The first version that a configuration can name.
 inline constexpr std::uint32_t protocol_in_use_since = 6;
@@ -54,8 +54,6 @@ inline constexpr std::uint32_t member_sessions_since = 11;
 /// The first version that decides the versions of the structures: see
 /// versions/structure_numbers.hpp.
 inline constexpr std::uint32_t structures_follow_since = 12;
-/// The first version whose nodes can read `founding_report::bootstraps`.
-inline constexpr std::uint32_t bootstrap_reports_since = 12;
 /// The first version in which voters with directories keep all other members pinned.
 inline constexpr std::uint32_t durable_seats_since = 12;
 

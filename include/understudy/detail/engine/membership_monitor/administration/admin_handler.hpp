@@ -305,8 +305,7 @@ private:
     if (auto* rise = std::get_if<use_protocol_version>(&what))
       rise->numbers = detail::numbers_of(own, known);
     auto* use = std::get_if<use_machine_version>(&what);
-    if (!use || !own.is_sole || use->version > known || use->version < in.machine_version
-        || in.protocol_version < detail::structures_follow_since)
+    if (!use || !own.is_sole || use->version > known || use->version < in.machine_version)
       return;
     // If only other members know the version, they have adopted the structure. The roster refuses.
     const auto knows = [&](const member& m) { return m.machine_version >= use->version; };

@@ -35,24 +35,21 @@ public:
           warn(line, s);
     compare(options, s);
     const auto& in = *s.view.committed.content;
-    if (in.protocol_version < command_counts_since
-        || in.machine_version > options.self.machine_version || in.layout.digest != compared_)
+    if (in.machine_version > options.self.machine_version || in.layout.digest != compared_)
       return order_.withdraw(requests);
     const auto drafts = own_drafts(options, in);
     const bool lacks_drafts = drafts != drafts_of(in, s.self);
     const bool votes = has_to_vote(options, in) || (lacks_drafts && drafts.empty());
     if (std::exchange(was_voting_, votes) != votes)
       order_.withdraw(requests);
-    if (!votes && (!lacks_drafts || refused_in_ == s.view.term))
+    if (!votes && !lacks_drafts)
       return order_.withdraw(requests);
     const declare_versions what{
         .who = s.self,
         .protocol_version = declare_versions::of_layout,
         .layout = votes ? vote_ : declaration_of(drafts, options.self.machine_version)};
-    const auto got
-        = order_.pump(what, s.now + options.order_patience, options.seat_retry, requests, s);
-    if (!votes && got && !*got && got->error().code == errc::version_not_in_use)
-      refused_in_ = s.view.term;
+    static_cast<void>(
+        order_.pump(what, s.now + options.order_patience, options.seat_retry, requests, s));
   }
 
 private:
@@ -124,8 +121,7 @@ private:
   recorded_layout vote_;
   std::optional<layout_vote> wanted_; ///< in the configuration
   std::uint64_t draft_ = 0;
-  std::optional<term_number> refused_in_; ///< its leader is too old to store drafts
-  bool was_voting_ = false;               ///< `order_` has a vote, and not the drafts
+  bool was_voting_ = false; ///< `order_` has a vote, and not the drafts
   own_order order_;
 };
 

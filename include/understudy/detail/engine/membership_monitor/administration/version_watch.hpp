@@ -26,8 +26,6 @@ public:
   void pump(monitor_context s, admin_sender& requests) {
     const auto& known = *s.view.committed.content;
     declare_build(known, requests, s);
-    if (known.awaits_raise())
-      return;
     declare_own_zone(known, requests, s);
     ask_for_pin(known, requests, s);
   }

@@ -246,9 +246,6 @@ private:
     auto what = own_;
     if (stored != own_.stored)
       what.first = first_;
-    const auto* peer = others_.find(to);
-    if (!peer || peer->self.protocol_version < detail::bootstrap_reports_since)
-      what.bootstraps = false;
     out.send(to, std::move(what));
   }
 
