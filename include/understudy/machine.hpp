@@ -378,7 +378,7 @@ template <class Result, template <class...> class List, class... Rs, class Use>
                                         std::string_view what, std::uint32_t version, Use use) {
   const auto parts = wire::split_request(encoded);
   if (!parts)
-    return fail(errc::undecodable, std::string{what} + ": has no tag");
+    return fail_publicly(errc::undecodable, std::string{what} + ": has no tag");
   if (parts->version > version)
     return fail_publicly(
         errc::version_not_in_use,
@@ -452,7 +452,7 @@ template <class M> struct command_checker {
         return tl::unexpected{
             partly_public(errc::rejected, "check threw", std::string{": "} + e.what())};
       } catch (...) {
-        return fail(errc::rejected, "check threw");
+        return fail_publicly(errc::rejected, "check threw");
       }
     }
     return {};
@@ -464,7 +464,8 @@ template <class M, class C = void>
 [[nodiscard]] expected<void> check_in_list(const bytes& encoded) {
   if (const auto needs = needs_in_list<M>(encoded, protocol_newest);
       needs.type > newest_since<M> || needs.fields > newest_fields<M>)
-    return fail(errc::version_not_in_use, "the command needs a newer build than this node runs");
+    return fail_publicly(errc::version_not_in_use,
+                         "the command needs a newer build than this node runs");
   command_checker<M> check;
   if constexpr (std::is_void_v<C>)
     return dispatch<void>(typename M::commands{}, encoded.view(), "command", newest_fields<M>,

@@ -75,7 +75,8 @@ public:
   /// `machine_stopped` if it throws or has given wrong replies.
   template <query_of<M> Q> [[nodiscard]] expected<typename Q::reply> query(const Q& what) const {
     if (copy_->date->is_wrong)
-      return fail(errc::machine_stopped, "the data of this node is wrong: see nodectl status");
+      return fail_publicly(errc::machine_stopped,
+                           "the data of this node is wrong: see nodectl status");
     try {
       return detail::ask_of(*machine_, what, copy_->date->at);
     } catch (const refusal& refused) {

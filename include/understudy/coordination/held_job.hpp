@@ -80,7 +80,7 @@ template <class Payload = std::string, class Key = std::string> class held_job :
       if (news && news->choose(how))
         end(std::move(then));
       else
-        then(understudy::fail(errc::rejected, "the claim has already ended"));
+        then(understudy::fail_publicly(errc::rejected, "the claim has already ended"));
     };
   }
 

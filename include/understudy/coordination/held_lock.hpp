@@ -85,7 +85,7 @@ struct lock_news {
   /// Sets the results that are still open at the end of the order.
   void close() {
     held_until = instant::min();
-    const auto why = fail(errc::stopped, "the node or client has stopped");
+    const auto why = fail_publicly(errc::stopped, "the node or client has stopped");
     ended.set(why);
     released.set(why);
   }

@@ -48,9 +48,12 @@ struct member_report {
   std::vector<reported_decision> decisions = {};  ///< newest first
   std::optional<reported_forecast> forecast = {}; ///< from the leader, on request
   std::vector<std::string> remarks = {};
-  std::uint64_t named_slots = 0; ///< as in `node_status`
-  log_index keeps_after = {};    ///< as in `core_counters`
-  digest_sum state = {};         ///< at the newest comparison of the states
+  std::uint64_t named_slots = 0;   ///< as in `node_status`
+  log_index keeps_after = {};      ///< as in `core_counters`
+  digest_sum state = {};           ///< at the newest comparison of the states
+  std::string public_problem = {}; ///< `problem` with only the public texts of errors
+  bool is_only_slow = false;       ///< a slow disk is the whole `problem`
+  bool differs = false;            ///< it has found a difference from another member
 };
 
 } // namespace understudy

@@ -31,9 +31,10 @@ template <class T> [[nodiscard]] const wire::detail::description& json_descripti
   try {
     throw;
   } catch (const std::exception& e) {
-    return fail(errc::undecodable, std::string{"cannot convert the value: "} + e.what());
+    return tl::unexpected{understudy::detail::partly_public(
+        errc::undecodable, "cannot convert the value", std::string{": "} + e.what())};
   } catch (...) {
-    return fail(errc::undecodable, "cannot convert the value: its serialize has thrown");
+    return fail_publicly(errc::undecodable, "cannot convert the value: its serialize has thrown");
   }
 }
 

@@ -82,7 +82,7 @@ UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from
 
 /// A message or a query of an actor for a name.
 struct encoded_message {
-  expected<mail::letter> what = fail(errc::rejected, "the kind has no such message");
+  expected<mail::letter> what = fail_publicly(errc::rejected, "the kind has no such message");
   expected<caf::message> (*decode)(const expected<bytes>&) = nullptr; ///< null: it has no reply
   std::optional<name_query> asked = {};                               ///< replaces `what`
   const understudy::detail::kind_outline* types = nullptr;
@@ -99,7 +99,7 @@ template <class K, class M>
 [[nodiscard]] expected<mail::letter> try_letter(std::string_view name, const M& what,
                                                 interval delay = {}, idempotency_key key = {}) {
   if (key && key->empty())
-    return fail(errc::rejected, "the idempotency key is empty");
+    return fail_publicly(errc::rejected, "the idempotency key is empty");
   try {
     wire::detail::check_whole(what);
     return encode_letter<K>(name, what, valid_delay(delay), wire::item_order::sorted);

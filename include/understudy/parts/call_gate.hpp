@@ -96,7 +96,8 @@ private:
     if constexpr (std::invocable<Check&, const wire::watch_request&, instant>)
       return check(what, now);
     else
-      return fail(errc::rejected, "the node's call_gate has no check for wire::watch_request");
+      return fail_publicly(errc::rejected,
+                           "the node's call_gate has no check for wire::watch_request");
   }
 
   template <class T> [[nodiscard]] expected<void> check(const T& what, instant now) {

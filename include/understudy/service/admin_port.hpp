@@ -28,7 +28,7 @@ namespace understudy {
 namespace web {
 
 /// Returns the response for an error, with its status and its certainty, for a `route_handler`.
-/// It leaves out the private parts of the text, which the port logs.
+/// It has only the `public_text`, and the port logs the whole text.
 [[nodiscard]] UNDERSTUDY_SEAM http_answer failure_response(const failure& why);
 
 } // namespace web

@@ -185,7 +185,7 @@ public:
     last_failure_ = {};
     pause_ = pause_min;
     if (follows_restore(result->index) && may_lapse())
-      give_up({errc::rejected, "the cluster was restored"}, now);
+      give_up(public_failure(errc::rejected, "the cluster was restored"), now);
     index_ = result->index;
     if (phase_ == phase::waiting)
       on_asked(*result, sent, now);
@@ -259,7 +259,7 @@ private:
     if (phase_ == phase::waiting)
       give_up(timed_out("the time to wait has passed"), now);
     else if (phase_ == phase::holding && send_at_ == instant::max())
-      give_up({errc::timed_out, "the lease has reached its limit"}, now);
+      give_up(public_failure(errc::timed_out, "the lease has reached its limit"), now);
     else if (phase_ == phase::holding)
       give_up(timed_out("the lease was not renewed in time"), now);
     else if (phase_ == phase::releasing)
@@ -302,7 +302,9 @@ private:
     if (reply.token == token_)
       hold_from(sent);
     else
-      give_up({errc::rejected, "the lease has ended, or another caller has released it"}, sent);
+      give_up(
+          public_failure(errc::rejected, "the lease has ended, or another caller has released it"),
+          sent);
   }
 
   void on_failure(const failure& why, instant now) {

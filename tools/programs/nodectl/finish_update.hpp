@@ -4,6 +4,7 @@
 /// \file
 /// Takes the remaining steps of an update, for `nodectl finish-update`.
 
+#include <understudy/detail/base/core/errors/old_texts.hpp>
 #include <understudy/status/status.hpp>
 
 #include "data_client.hpp"
@@ -13,6 +14,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <ostream>
 #include <sstream>
 #include <string>
@@ -21,6 +23,8 @@
 #include <vector>
 
 namespace nodectl {
+
+namespace old_texts = understudy::detail::old_texts;
 
 /// Each function throws `command_end` if it fails.
 class update_finisher {
@@ -62,13 +66,19 @@ public:
   }
 
 private:
+  /// Returns a flag of a member's report, or none if a node of release 0.11.0 has replied.
+  [[nodiscard]] static std::optional<bool> flag_in(const json_tree& member, const char* name) {
+    const auto& text = member["report"][name].text;
+    return text.empty() ? std::nullopt : std::optional{text == "true"};
+  }
+
   /// A host whose types are refused counts in no step. It only keeps its node from being ready.
   /// A slow disk only delays the steps.
   void require_sound_members(const json_tree& status) {
     for (const auto& one : status["members"].items) {
       const auto problem = one["report"]["problem"].text;
       const auto report = one["name"].text + " reports: " + problem;
-      if (cause_of(problem) == cause::slow_disk)
+      if (flag_in(one, "is_only_slow").value_or(old_texts::is_only_slow(problem)))
         out_ << printable(report) << std::endl;
       else if (!problem.empty())
         service_.refuse("nothing has changed, because " + report);
@@ -81,7 +91,7 @@ private:
     for (const auto& one : status["members"].items)
       for (const auto& remark : one["report"]["remarks"].items) {
         out_ << printable(one["name"].text + " reports: " + remark.text) << std::endl;
-        if (cause_of(remark.text) == cause::members_differ)
+        if (flag_in(one, "differs").value_or(old_texts::is_difference(remark.text)))
           changed = one["name"].text.empty() ? one["id"].text : one["name"].text;
       }
     return changed;

@@ -61,10 +61,10 @@ preconditions_of(const http_request& asked, const std::string& key) {
       continue;
     const auto revisions = detail::revisions_in(*text, is_negative);
     if (!revisions)
-      return understudy::fail(understudy::errc::invalid_option,
-                              std::string{"the header "} + name
-                                  + " must be * or tags in quotes such as \"12\", but is '"
-                                  + understudy::detail::cut_text(*text, 80) + "'");
+      return understudy::fail_publicly(understudy::errc::invalid_option,
+                                       std::string{"the header "} + name
+                                           + " must be * or tags in quotes such as \"12\", but is '"
+                                           + understudy::detail::cut_text(*text, 80) + "'");
     tests.push_back({what, key, *revisions});
   }
   return tests;

@@ -110,8 +110,8 @@ private:
   }
 
   [[nodiscard]] static tl::unexpected<understudy::failure> unsupported() {
-    return understudy::fail(understudy::errc::version_not_in_use,
-                            "this build does not support the request; update the node");
+    return understudy::fail_publicly(understudy::errc::version_not_in_use,
+                                     "this build does not support the request; update the node");
   }
 
   // -- commands and queries -----------------------------------------------------------------------
@@ -206,29 +206,29 @@ private:
     if (budget->try_take(bytes))
       return begin(limit, releasing(std::move(then)));
     const auto until = clock::now() + limit;
-    budget->add(
-        lane, bytes, until,
-        [=, begin = std::move(begin), then = std::move(then)](bool has_space) mutable {
-          if (has_space)
-            return begin(std::max<interval>(until - clock::now(), interval{1}),
-                         releasing(std::move(then)));
-          then(understudy::fail(understudy::errc::overloaded,
-                                lane == reply_budget::lane::reads
-                                    ? "too many reads are open at this node"
-                                    : "too many transactions and claims are open at this node"));
-        });
+    budget->add(lane, bytes, until,
+                [=, begin = std::move(begin), then = std::move(then)](bool has_space) mutable {
+                  if (has_space)
+                    return begin(std::max<interval>(until - clock::now(), interval{1}),
+                                 releasing(std::move(then)));
+                  then(understudy::fail_publicly(
+                      understudy::errc::overloaded,
+                      lane == reply_budget::lane::reads
+                          ? "too many reads are open at this node"
+                          : "too many transactions and claims are open at this node"));
+                });
   }
 
   void query_any(const store_query& what, const understudy::read_options& how, interval limit,
                  taker<store_reply> then) override {
     // The metrics read the size. If the node's actors are stuck, they do not enforce `limit`.
     if (std::holds_alternative<key_value::size>(what))
-      return query_now(
-          what, how, limit,
-          loop_.within<answer_of<store_reply>>(
-              limit + std::chrono::milliseconds{100},
-              understudy::fail(understudy::errc::timed_out, "the table did not reply in time"),
-              std::move(then)));
+      return query_now(what, how, limit,
+                       loop_.within<answer_of<store_reply>>(
+                           limit + std::chrono::milliseconds{100},
+                           understudy::fail_publicly(understudy::errc::timed_out,
+                                                     "the table did not reply in time"),
+                           std::move(then)));
     auto& budget = read_budgets_[how.consistency]; // local reads never wait for a leader
     if (!budget)
       budget = std::make_shared<budget_line>(loop_, open_reads_bytes);

@@ -154,7 +154,8 @@ private:
   }
 
   [[nodiscard]] static understudy::failure stopping() {
-    return {understudy::errc::stopped, "the node is stopping; repeat the request at another node"};
+    return understudy::public_failure(understudy::errc::stopped,
+                                      "the node is stopping; repeat the request at another node");
   }
 
   /// Ends a wait if it is in line. A request that gets its lock or job at once is still served.

@@ -70,6 +70,11 @@ public:
   template <class T> describing_archive& operator&(const T& one) { return (*this)(one); }
   template <class T> describing_archive& operator<<(const T& one) { return (*this)(one); }
 
+  /// A description leaves out the fields of `added_in_protocol`.
+  [[nodiscard]] static describing_archive* archive_for_protocol(std::uint32_t, bool) {
+    return nullptr;
+  }
+
   /// Describes a value that is not a field of a record.
   template <class T> void walk_whole(const T& value) {
     walk(value);

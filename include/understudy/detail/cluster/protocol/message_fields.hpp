@@ -47,9 +47,14 @@ template <class Archive> void known_error(Archive&, errc& code) {
       code = errc::outcome_unknown;
 }
 
-template <class Archive, class T> void known_error(Archive& archive, expected<T>& result) {
-  if (!result)
-    known_error(archive, result.error().code);
+/// Serializes a result, with the fields of its failure that an application's state leaves out.
+template <class Archive, class T> void whole_result(Archive& archive, expected<T>& result) {
+  archive(result);
+  if (result)
+    return;
+  auto& why = result.error();
+  known_error(archive, why.code);
+  added_in_protocol<13>(archive, why.application_code, why.public_text, why.cause, why.version);
 }
 
 /// Refuses a member with an unknown status.
@@ -176,8 +181,9 @@ template <class Archive> void serialize(Archive& archive, reply& r) {
   archive(r.body, r.index, r.copies, r.age);
 }
 template <class Archive> void serialize(Archive& archive, answer& a) {
-  archive(a.id, a.result, a.retry_after);
-  detail::known_error(archive, a.result);
+  archive(a.id);
+  detail::whole_result(archive, a.result);
+  archive(a.retry_after);
 }
 template <class Archive> void serialize(Archive& archive, member_place& p) {
   archive(p.id, p.address);
@@ -218,8 +224,7 @@ template <class Archive> void message_field(Archive& archive, errc& code) {
   known_error(archive, code);
 }
 template <class Archive, class T> void message_field(Archive& archive, expected<T>& result) {
-  archive(result);
-  known_error(archive, result);
+  whole_result(archive, result);
 }
 template <class Archive> void message_field(Archive& archive, member& who) {
   archive(who);
@@ -235,7 +240,8 @@ void message_field(Archive& archive, std::shared_ptr<const member_report>& repor
   closed(archive, r.role, role::leader);
   archive(r.term, r.commit, r.applied, r.problem, r.why_not_voter, r.pages.open, r.pages.admin,
           r.requests, r.commits, r.commit_seconds, r.decisions, r.forecast);
-  added_in_protocol<13>(archive, r.remarks, r.named_slots, r.keeps_after, r.state);
+  added_in_protocol<13>(archive, r.remarks, r.named_slots, r.keeps_after, r.state, r.public_problem,
+                        r.is_only_slow, r.differs);
   if constexpr (Archive::is_loading::value)
     report = std::make_shared<const member_report>(std::move(r));
 }

@@ -9,6 +9,7 @@
 /// Delete this file when `protocol_oldest` becomes 13.
 
 #include <understudy/core/messages.hpp>
+#include <understudy/detail/base/core/errors/old_texts.hpp>
 #include <understudy/detail/cluster/protocol/hello.hpp>
 #include <understudy/detail/cluster/protocol/message_fields.hpp>
 #include <understudy/wire/codec.hpp>
@@ -27,6 +28,8 @@
 #include <vector>
 
 namespace understudy::protocol::version_12 {
+
+namespace old_texts = understudy::detail::old_texts;
 
 inline constexpr std::uint32_t number = 12;
 
@@ -175,9 +178,28 @@ inline void unpack(survey_reply& m) {
       r.state = {{std::strtoull(one.text.c_str() + state_tag.size(), &rest, 10)},
                  std::strtoull(rest, nullptr, 10)};
     else
-      r.decisions.push_back(std::move(one));
+      r.decisions.push_back({one.age, old_texts::public_decision(one.text)});
   }
+  r.public_problem = r.problem.empty() ? "" : "has a problem: see nodectl status";
+  r.is_only_slow = old_texts::is_only_slow(r.problem);
+  r.differs = std::ranges::any_of(r.remarks, old_texts::is_difference);
   m.report = std::make_shared<const member_report>(std::move(r));
+}
+
+/// A failure travels as one text.
+inline void pack(answers& m) {
+  for (auto& one : m.batch)
+    if (!one.result)
+      one.result.error().detail = old_texts::write_result(one.result.error());
+}
+
+inline void unpack(answers& m) {
+  for (auto& one : m.batch)
+    if (auto* sent = one.result ? nullptr : &one.result.error()) {
+      auto why = old_texts::read_result(sent->code, sent->detail);
+      why.leader = sent->leader;
+      *sent = std::move(why);
+    }
 }
 
 /// The kind of a query travels as the start of its body. No query of an application has these tags.

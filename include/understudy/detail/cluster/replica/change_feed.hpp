@@ -44,11 +44,11 @@ public:
       return keep_needed();
     }
     if (waiting_.size() >= waiting_max)
-      return out.tell(replica_answer{query.id,
-                                     fail(errc::overloaded, "this node already serves "
-                                                                + std::to_string(waiting_max)
-                                                                + " watchers: use another node"),
-                                     applied});
+      return out.tell(replica_answer{
+          query.id,
+          fail_publicly(errc::overloaded, "this node already serves " + std::to_string(waiting_max)
+                                              + " watchers: use another node"),
+          applied});
     query.until = now + wait;
     waiting_.add(std::move(query), out);
     keep_needed();

@@ -85,16 +85,17 @@ public:
   /// Returns the encoded reply, or `history_lost`.
   [[nodiscard]] expected<bytes> read(const wire::watch_request& asked, log_index applied) {
     if (bytes_max_ == 0)
-      return fail(errc::history_lost, "this node serves no watchers, because watch_bytes is 0");
+      return fail_publicly(errc::history_lost,
+                           "this node serves no watchers, because watch_bytes is 0");
     const auto from = std::max(asked.from, log_index{1});
     const auto bytes_max = std::max<std::uint64_t>(asked.bytes_max, block_bytes);
     close_block();
     if (from <= lost_through_)
-      return fail(errc::history_lost,
-                  "the watcher needs the changes from index " + std::to_string(from.value)
-                      + ", but this node has them from "
-                      + std::to_string(lost_through_.next().value)
-                      + ": read the data again, and watch from the index after that read");
+      return fail_publicly(errc::history_lost,
+                           "the watcher needs the changes from index " + std::to_string(from.value)
+                               + ", but this node has them from "
+                               + std::to_string(lost_through_.next().value)
+                               + ": read the data again, and watch from the index after that read");
     const auto first = std::ranges::lower_bound(blocks_, from, {}, &block::last);
     wire::output_archive reply;
     if (first != blocks_.end() && first->large_digest && first->changes.size() > bytes_max) {

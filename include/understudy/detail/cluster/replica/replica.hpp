@@ -189,15 +189,18 @@ public:
     if (m.kind == query_kind::watch && state_ != trust::wrong)
       feed_.ask(std::move(m), at_.index, now, out);
     else if (now > m.expires)
-      refuse(m.id, {errc::timed_out, "the state machine was busy until the deadline"}, out);
+      refuse(m.id, public_failure(errc::timed_out, "the state machine was busy until the deadline"),
+             out);
     else if (failed_ && (m.at_least > at_.index || state_ == trust::wrong))
-      refuse(m.id, {errc::machine_stopped, failed_->why}, out);
+      refuse(m.id, why_stopped(), out);
     else if (m.at_least <= at_.index && state_ != trust::torn)
       line_up(m, now, out);
     else if (m.until <= now)
       refuse_late(m, out);
     else if (waiting_.size() >= waiting_max)
-      refuse(m.id, {errc::overloaded, "too many queries wait for this node to catch up"}, out);
+      refuse(m.id,
+             public_failure(errc::overloaded, "too many queries wait for this node to catch up"),
+             out);
     else
       waiting_.add(std::move(m), out);
   }
@@ -634,9 +637,9 @@ private:
   [[nodiscard]] expected<void> check_versions(const configuration& in) const {
     if (in.machine_version <= knows_)
       return detail::check_recorded_numbers(blank_->kind().structures, in);
-    return fail(errc::version_unsupported,
-                "the cluster uses version " + std::to_string(in.machine_version)
-                    + " of the machine, and this build knows " + std::to_string(knows_));
+    return fail_publicly(errc::version_unsupported,
+                         "the cluster uses version " + std::to_string(in.machine_version)
+                             + " of the machine, and this build knows " + std::to_string(knows_));
   }
 
   /// Stops applying before an entry. Reports the outcomes of earlier entries first.
@@ -649,19 +652,24 @@ private:
                              .torn = torn,
                              .is_wrong = state_ == trust::wrong};
     out.tell(*failed_);
-    views_.refuse(before, {errc::machine_stopped, failed_->why});
-    feed_.end({errc::machine_stopped, failed_->why}, at_.index, out);
+    views_.refuse(before, why_stopped());
+    feed_.end(why_stopped(), at_.index, out);
     quiet_.take_late(instant::max(), out,
                      [&](ask_replica held) { waiting_.add(std::move(held), out); });
-    waiting_.take_after(at_.index, [&](const ask_replica& query) {
-      refuse(query.id, {errc::machine_stopped, failed_->why}, out);
-    });
+    waiting_.take_after(at_.index,
+                        [&](const ask_replica& query) { refuse(query.id, why_stopped(), out); });
+  }
+
+  [[nodiscard]] failure why_stopped() const {
+    return {.code = errc::machine_stopped,
+            .detail = failed_->why,
+            .public_text = "before entry " + std::to_string(failed_->index.value)};
   }
 
   void stop_serving(log_index before, const std::string& why, outbox& out) {
     state_ = trust::wrong;
     stop(before, why, false, out);
-    views_.withdraw({errc::machine_stopped, failed_->why});
+    views_.withdraw(why_stopped());
   }
 
   // -- snapshots ---------------------------------------------------------------------------------
@@ -708,7 +716,7 @@ private:
   /// snapshot is too large to hold both states in memory.
   expected<void> restore(const snapshot& image) {
     if (!image.intact())
-      return fail(errc::undecodable, "its digest is wrong");
+      return fail_publicly(errc::undecodable, "its digest is wrong");
     const auto in_use
         = image.members.content ? image.members.content : std::make_shared<const configuration>();
     if (auto good = check_versions(*in_use); !good)
@@ -734,7 +742,7 @@ private:
       machine->load(from);
     });
     if (read && ((version != plain_image && !sum) || at != image.at || stamp != image.stamp))
-      read = fail(errc::undecodable, "it is not the one that it is said to be");
+      read = fail_publicly(errc::undecodable, "it is not the one that it is said to be");
     if (!read)
       return read;
     at_ = at;
@@ -761,7 +769,7 @@ private:
 
   [[nodiscard]] expected<bytes> run_query(const ask_replica& query, bool wants_news) const {
     if (state_ == trust::lost || state_ == trust::wrong)
-      return fail(errc::machine_stopped, failed_->why);
+      return tl::unexpected{why_stopped()};
     const read_at at{at_.index, stamp_, cluster_};
     expected<bytes> result;
     if (query.kind == query_kind::barrier)
@@ -799,7 +807,8 @@ private:
   void refuse_for_load(const ask_replica& query, outbox& out) const {
     if (query.is_local)
       refuse(query.id,
-             {errc::overloaded, "earlier queries keep the state machine busy until the deadline"},
+             public_failure(errc::overloaded,
+                            "earlier queries keep the state machine busy until the deadline"),
              out);
   }
 
@@ -808,7 +817,8 @@ private:
   }
 
   void refuse_late(const ask_replica& query, outbox& out) const {
-    refuse(query.id, {errc::timed_out, "this node has not applied what the query needs"}, out);
+    refuse(query.id,
+           public_failure(errc::timed_out, "this node has not applied what the query needs"), out);
   }
 
   void answer_ready(instant now, outbox& out) {

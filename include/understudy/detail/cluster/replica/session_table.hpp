@@ -79,7 +79,7 @@ public:
     if (c.number < below)
       return {.of = &s, .answer = fail(errc::already_answered)};
     if (!in_window(c.number, below))
-      return {.of = &s, .answer = fail(errc::overloaded, "beyond the session's window")};
+      return {.of = &s, .answer = fail_publicly(errc::overloaded, "beyond the session's window")};
     const auto digest = digest_of(c.body.view());
     const auto* stored = s.replies.find(c.number);
     if (!stored)
@@ -134,7 +134,7 @@ public:
     if (!s.open)
       return fail(errc::not_applied);
     if (!in_window(asked.number, s.replies.below()))
-      return fail(errc::overloaded, "beyond the session's window");
+      return fail_publicly(errc::overloaded, "beyond the session's window");
     s.replies.store(asked.number, {.what = stored_reply::kind::burnt});
     return fail(errc::not_applied);
   }
@@ -148,9 +148,10 @@ public:
   /// Opens the portable session `id`.
   [[nodiscard]] expected<bytes> open(session_id id, log_time stamp) {
     if (open_count() >= rules_.sessions_max)
-      return fail(errc::too_many_sessions, "the cluster has reached sessions_max ("
-                                               + std::to_string(rules_.sessions_max)
-                                               + "): close sessions, or raise that setting");
+      return fail_publicly(errc::too_many_sessions,
+                           "the cluster has reached sessions_max ("
+                               + std::to_string(rules_.sessions_max)
+                               + "): close sessions, or raise that setting");
     return open_anyhow(id, stamp);
   }
 
@@ -166,15 +167,16 @@ public:
   /// Restarts the idle time of a portable session, and sets its own expiry. Idempotent.
   [[nodiscard]] expected<bytes> keep(const keep_session& asked, log_time stamp) {
     if (protocol_ < kept_sessions_since)
-      return fail(errc::version_not_in_use, "the cluster does not use protocol version 6 yet");
+      return fail_publicly(errc::version_not_in_use,
+                           "the cluster does not use protocol version 6 yet");
     if (asked.expiry < interval{0} || asked.expiry > keep_session::expiry_max)
-      return fail(errc::rejected, "the expiry of a session must be from 0 to one day");
+      return fail_publicly(errc::rejected, "the expiry of a session must be from 0 to one day");
     const auto found = sessions_.find(asked.session);
     if (found == sessions_.end() || !found->second.open)
       return fail(errc::session_unknown);
     auto& s = found->second;
     if (s.what == session_record::kind::node)
-      return fail(errc::rejected, "a node's own session does not expire");
+      return fail_publicly(errc::rejected, "a node's own session does not expire");
     renew(asked.session, s, stamp);
     if (asked.expiry > interval{0})
       set_expiry(asked.session, s, asked.expiry);
@@ -187,7 +189,8 @@ public:
     if (found == sessions_.end())
       return fail(errc::session_unknown);
     if (found->second.what == session_record::kind::node)
-      return fail(errc::rejected, "a node's own session ends when the node leaves the roster");
+      return fail_publicly(errc::rejected,
+                           "a node's own session ends when the node leaves the roster");
     if (found->second.open)
       shut(found->first, found->second, stamp);
     return bytes{};
@@ -199,14 +202,14 @@ public:
     const auto member = members_.find(asked.session);
     if (protocol_ < resumed_sessions_since || member == members_.end()
         || asked.successor < member->second)
-      return fail(errc::rejected, "the node has left the roster, or has a later session");
+      return fail_publicly(errc::rejected, "the node has left the roster, or has a later session");
     if (asked.successor == member->second)
       return bytes{};
     const auto found = sessions_.find(asked.successor);
     if (found == sessions_.end() || !found->second.open)
       return fail(errc::session_unknown);
     if (found->second.what == session_record::kind::node)
-      return fail(errc::rejected, "the session belongs to another node");
+      return fail_publicly(errc::rejected, "the session belongs to another node");
     found->second.what = session_record::kind::node;
     set_expiry(found->first, found->second, {});
     const auto previous = std::exchange(member->second, asked.successor);

@@ -76,8 +76,9 @@ private:
     return {};
   const auto lists = own.commands.counts_in(in.machine_version).size();
   if (lists > 2 && any_has_fewer(in, lists)) // no build has fewer than two
-    return fail(errc::version_not_in_use,
-                "other builds lack its last member: write `adds_member<N, TAG>` in `versions`");
+    return fail_publicly(
+        errc::version_not_in_use,
+        "other builds lack its last member: write `adds_member<N, TAG>` in `versions`");
   return {};
 }
 

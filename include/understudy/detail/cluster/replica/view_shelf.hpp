@@ -91,10 +91,11 @@ public:
     if (is_refused())
       return tl::unexpected{refusal_->why};
     if (!newest_)
-      return fail(errc::timed_out, "the state machine is busy, and has not made its first view");
-    return fail(errc::timed_out, "the newest view has index "
-                                     + std::to_string(newest_->date->at.index.value)
-                                     + ", and lacks entry " + std::to_string(index.value));
+      return fail_publicly(errc::timed_out,
+                           "the state machine is busy, and has not made its first view");
+    return fail_publicly(errc::timed_out, "the newest view has index "
+                                              + std::to_string(newest_->date->at.index.value)
+                                              + ", and lacks entry " + std::to_string(index.value));
   }
 
   // -- for the node -------------------------------------------------------------------------------

@@ -63,7 +63,7 @@ public:
       out.wake(now);
     ask(state, now, out);
     orders_.answer(state.durable, out);
-    if (!state.why_no_snapshot.empty()) [[unlikely]]
+    if (state.why_no_snapshot) [[unlikely]]
       limit_log(state, out);
   }
 
@@ -96,11 +96,12 @@ public:
       orders_.put_off();
       return end(state, out);
     }
-    state.why_no_snapshot = "the state machine cannot write a snapshot: " + failed.why;
+    state.why_no_snapshot = detail::partly_public(
+        errc::rejected, "the state machine cannot write a snapshot", ": " + failed.why);
     if (state.counts.snapshot_failures++ == 0)
-      warn(errc::rejected, state.why_no_snapshot + "; the node keeps its log, and tries again",
-           state, out);
-    orders_.refuse(errc::rejected, out, state.why_no_snapshot);
+      warn(errc::rejected,
+           state.why_no_snapshot->detail + "; the node keeps its log, and tries again", state, out);
+    orders_.refuse(errc::rejected, out, state.why_no_snapshot->detail);
     give_up(errc::rejected, state, now, out);
   }
 
@@ -125,7 +126,7 @@ public:
       state.durable.snapshot_taken(state.image);
       appended_at_last_ = asked_->appended_bytes;
       waits_for_ = {};
-      if (asked_->is_own || state.why_no_snapshot.empty())
+      if (asked_->is_own || !state.why_no_snapshot)
         forget_failures(state);
       ++state.counts.snapshots;
       retention_.follow_snapshot(state, needed_from);
@@ -150,7 +151,7 @@ private:
     if (asked_)
       return;
     const auto turn = std::exchange(state.turn, turn_step::none);
-    const bool is_due = orders_.wait() || has_grown(state) || !state.why_no_snapshot.empty()
+    const bool is_due = orders_.wait() || has_grown(state) || state.why_no_snapshot
                         || runs_out_of_space(state) || may_free_reserve(state, now, out)
                         || purging_.needs_snapshot(state);
     if (!(is_due || state.borrowed) || awaits_last(state))
@@ -273,14 +274,14 @@ private:
   void forget_failures(core_state& state) {
     pause_ = {};
     state.counts.snapshot_failures = 0;
-    state.why_no_snapshot.clear();
+    state.why_no_snapshot.reset();
     state.log_is_full = false;
   }
 
   UNDERSTUDY_RARE void limit_log(core_state& state, outbox& out) const {
     const bool was_full = std::exchange(state.log_is_full, is_at_limit(state));
     if (state.log_is_full && !was_full)
-      warn(errc::storage_full, state.why_log_is_full(), state, out);
+      warn(errc::storage_full, state.why_log_is_full().detail, state, out);
   }
 
   static void warn(errc code, std::string detail, const core_state& state, outbox& out) {

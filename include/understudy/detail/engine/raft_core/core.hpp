@@ -505,9 +505,8 @@ private:
     const bool is_loan = intake_.partial().at.index <= state_.commit(); // the node lacks no entry
     auto all
         = is_loan ? incoming_snapshot{.obstacle = intake_.incoming().obstacle} : intake_.incoming();
-    if (all.obstacle.code == errc::none && !state_.why_no_snapshot.empty())
-      all.obstacle = state_.log_is_full ? failure{errc::storage_full, state_.why_log_is_full()}
-                                        : failure{errc::rejected, state_.why_no_snapshot};
+    if (all.obstacle.code == errc::none && state_.why_no_snapshot)
+      all.obstacle = state_.log_is_full ? state_.why_log_is_full() : *state_.why_no_snapshot;
     return all;
   }
 

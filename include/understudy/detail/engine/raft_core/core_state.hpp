@@ -83,7 +83,7 @@ public:
   term_number led;                       ///< the term in which this node led last
   bool half_installed = false;           ///< a snapshot has arrived in part
   bool machine_failed = false;           ///< this node cannot apply, so it should not lead
-  std::string why_stopped;               ///< the reason for `machine_failed`
+  failure why_stopped;                   ///< the reason for `machine_failed`
   bool is_wrong = false;                 ///< see `machine_failed::is_wrong`
   bool removed = false;       ///< a committed configuration has removed this node permanently
   bool may_lead_alone = true; ///< this node may campaign as the only voter
@@ -97,7 +97,7 @@ public:
       = false; ///< the replica has not caught up since it began to read or write a snapshot
   std::vector<std::shared_ptr<const snapshot>> replaced; ///< snapshots that wait to be discarded
   /// The reason why the state machine has not written its last snapshot; empty if it has.
-  std::string why_no_snapshot;
+  std::optional<failure> why_no_snapshot;
   bool log_is_full = false; ///< snapshots fail, and the log has reached `log_bytes_max`
   std::shared_ptr<const snapshot> borrowed; ///< a voter's snapshot that waits to become `image`
   interval sync_time{0};                    ///< of `durable`, as of the last step
@@ -144,7 +144,10 @@ public:
   void machine_stopped(const understudy::machine_failed& m, outbox& out) {
     machine_failed = true;
     is_wrong = m.is_wrong;
-    why_stopped = "the state machine stopped " + m.why;
+    why_stopped = {.code = errc::machine_stopped,
+                   .detail = "the state machine stopped " + m.why,
+                   .leader = self,
+                   .public_text = "the state machine has stopped"};
     if (m.torn)
       out.tell(rebuild_state{
           image, log.slice(std::max(covered(), log.base().index).next(), m.index.previous()),
@@ -173,14 +176,15 @@ public:
   /// Returns the last index that the newest snapshot covers.
   [[nodiscard]] log_index covered() const { return image ? image->at.index : log_index{}; }
 
-  [[nodiscard]] std::string why_log_is_full() const {
-    return "the log has reached core.log_bytes_max, because " + why_no_snapshot;
+  [[nodiscard]] failure why_log_is_full() const {
+    return detail::wrapped(errc::storage_full, "the log has reached core.log_bytes_max, because ",
+                           *why_no_snapshot);
   }
 
   /// Returns the index after which another node's snapshot is of use. A node that cannot write
   /// snapshots also takes a snapshot of entries that it has.
   [[nodiscard]] log_index needs_snapshot_after() const {
-    return why_no_snapshot.empty() ? commit_ : covered();
+    return why_no_snapshot ? covered() : commit_;
   }
 
   /// Returns entries as `raft_log::slice` does, for any `from` after `log.oldest()`. Returns none

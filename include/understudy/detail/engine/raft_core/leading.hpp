@@ -61,23 +61,25 @@ public:
     }
     const bool has_space = replication_.can_store(state, log_space::ample);
     if (!has_space && !replication_.can_store(state, log_space::reserve)) {
-      taken.why = {errc::storage_full,
-                   state.log_is_full
-                       ? state.why_log_is_full()
-                       : "too many voters have full disks or lost files: see nodectl status",
-                   state.self};
+      taken.why = state.log_is_full
+                      ? state.why_log_is_full()
+                      : public_failure(
+                            errc::storage_full,
+                            "too many voters have full disks or lost files: see nodectl status");
+      taken.why.leader = state.self;
       return out.tell(std::move(taken));
     }
     for (auto& what : m.what) {
       if (uncommitted_bytes_ >= state.options.uncommitted_bytes_max) {
-        taken.why = {errc::overloaded, "too many uncommitted bytes: try again later", state.self};
+        taken.why = public_failure(errc::overloaded, "too many uncommitted bytes: try again later",
+                                   state.self);
         break;
       }
       if (const auto* c = has_space ? nullptr : std::get_if<command>(what.get());
           c && c->body.size() > small_command_bytes) {
-        taken.why
-            = {errc::storage_full,
-               "too many voters have space only for small commands, such as deletions", state.self};
+        taken.why = public_failure(
+            errc::storage_full,
+            "too many voters have space only for small commands, such as deletions", state.self);
         break;
       }
       const auto follows = m.follows.empty() ? request_number{} : m.follows[taken.count];
@@ -102,17 +104,18 @@ public:
     const auto& base = state.newest();
     const auto at = state.log.last().index.next();
     if (m.base != log_index{} && m.base != base.index)
-      return out.tell(change_taken{m.id, fail(errc::busy, "the configuration has changed")});
+      return out.tell(
+          change_taken{m.id, fail_publicly(errc::busy, "the configuration has changed")});
     if (m.if_ready && !is_ready(m.if_ready, state, now))
-      return out.tell(change_taken{m.id, fail(errc::busy, "the successor is not ready")});
+      return out.tell(change_taken{m.id, fail_publicly(errc::busy, "the successor is not ready")});
     auto next = apply(*base.content, m.what, at);
     if (!next)
       return out.tell(change_taken{m.id, tl::unexpected{next.error()}});
     if (*next == *base.content) // a retry of a change that is already in the log
       return out.tell(change_taken{m.id, base.index});
     // Each replica writes a snapshot for a new version, and stops if that throws.
-    if (next->machine_version != base.content->machine_version && !state.why_no_snapshot.empty())
-      return out.tell(change_taken{m.id, fail(errc::rejected, state.why_no_snapshot)});
+    if (next->machine_version != base.content->machine_version && state.why_no_snapshot)
+      return out.tell(change_taken{m.id, tl::unexpected{*state.why_no_snapshot}});
     replacement_ = replacement_in(m, *base.content, at);
     put_in_force(std::move(*next), state, now);
     out.tell(change_taken{m.id, at, replacement_.has_value()});
@@ -407,12 +410,12 @@ private:
                                                   instant now) const {
     const auto& base = state.newest();
     if (m.base != base.index || base.index > state.commit() || !term_committed(state))
-      return fail(errc::busy, "the configuration has changed or is not committed");
+      return fail_publicly(errc::busy, "the configuration has changed or is not committed");
     auto next = begin_joint(*base.content, m.voters);
     if (!next)
       return next;
     if (!quorum_of(*next, [&](member_id id) { return answers(id, state, now); }))
-      return fail(errc::busy, "too few of the old or the new voters reply");
+      return fail_publicly(errc::busy, "too few of the old or the new voters reply");
     for (const auto id : next->voters)
       if (id != state.self && !has_vote(*base.content, id) && !is_ready(id, state, now))
         return fail(errc::busy, label_of(*next, id) + " is not ready to vote");
@@ -458,7 +461,8 @@ private:
     if (newest.index == what.marked_at) {
       if (const auto* old = replication_.find(what.voter); old && old->match() >= what.marked_at) {
         replacement_.reset(); // the monitor may reinstate the voter
-        return out.tell(change_taken{what.id, fail(errc::busy, "the evicted voter replies")});
+        return out.tell(
+            change_taken{what.id, fail_publicly(errc::busy, "the evicted voter replies")});
       }
       if (detail::is_among(tracked_.asking, what.successor) && is_ready(what.successor, state, now))
         take_step(joint_for(what.seat_change(*newest.content), state, now));
@@ -491,7 +495,7 @@ private:
     if (std::ranges::any_of(report(state, now), can_take_over))
       return {errc::busy, "the leader's state machine has stopped; another voter is to lead",
               state.self};
-    return {errc::machine_stopped, state.why_stopped, state.self};
+    return state.why_stopped;
   }
 
   /// Steps down in favour of the best successor.

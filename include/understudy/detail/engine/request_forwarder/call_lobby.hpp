@@ -45,8 +45,8 @@ public:
     if (calls_.size() < limits_.waiting_max)
       keep(std::move(request), end_of_wait(now, limits_.deadline_default));
     else
-      refuse(request,
-             {errc::overloaded, "too many requests wait for space: waiting_max is reached"});
+      refuse(request, public_failure(errc::overloaded,
+                                     "too many requests wait for space: waiting_max is reached"));
     return false;
   }
 
@@ -59,7 +59,8 @@ public:
   /// Keeps a command in its order with the requests.
   void hold_back(Call& command, instant now, auto refuse) {
     if (calls_.size() - std::min(calls_.size(), limits_.waiting_max) >= limits_.calls_max)
-      return refuse(command, {errc::overloaded, "too many open calls: calls_max is reached"});
+      return refuse(command,
+                    public_failure(errc::overloaded, "too many open calls: calls_max is reached"));
     const auto until = command.deadline == instant{}
                            ? end_of_wait(now, limits_.deadline_default)
                            : std::min(command.deadline, now + limits_.deadline_max);
@@ -82,7 +83,8 @@ public:
       earliest_ = instant::max();
       for (auto& [call, until] : std::exchange(calls_, {}))
         if (until <= now)
-          refuse(call, {errc::overloaded, "the request has waited for space until its deadline"});
+          refuse(call, public_failure(errc::overloaded,
+                                      "the request has waited for space until its deadline"));
         else
           keep(std::move(call), until);
     }
@@ -99,7 +101,7 @@ public:
     if (wishes_.size() < wishes_max)
       wishes_.push_back(std::move(wish));
     else
-      refuse(wish, {errc::overloaded, "too many reservations wait for space"});
+      refuse(wish, public_failure(errc::overloaded, "too many reservations wait for space"));
   }
 
   /// Passes the oldest wishes to `fulfill(wish)` while they fit, and refuses those that never will.
@@ -107,9 +109,10 @@ public:
     for (; !wishes_.empty(); wishes_.pop_front()) {
       auto& wish = wishes_.front();
       if (wish.count > space.most) {
-        refuse(wish, {errc::too_large, "cannot reserve " + std::to_string(wish.count)
-                                           + " calls: session_window and calls_max allow "
-                                           + std::to_string(space.most)});
+        refuse(wish,
+               public_failure(errc::too_large, "cannot reserve " + std::to_string(wish.count)
+                                                   + " calls: session_window and calls_max allow "
+                                                   + std::to_string(space.most)));
         continue;
       }
       if (reserved_ + wish.count > space.free)

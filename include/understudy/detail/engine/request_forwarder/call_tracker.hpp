@@ -93,11 +93,14 @@ public:
   }
 
   /// Fails a call without adding it.
-  void refuse(const call& c, errc code, std::string detail, member_id leader = {}) {
-    count_refused(c, code);
-    const auto retry_after = code == errc::overloaded ? options_.retry_after : interval{0};
-    ended_.push_back({c.from.peer(), c.caller, fail(code, std::move(detail), leader), retry_after,
-                      false, false});
+  void refuse(const call& c, failure why) {
+    count_refused(c, why.code);
+    const auto retry_after = why.code == errc::overloaded ? options_.retry_after : interval{0};
+    ended_.push_back(
+        {c.from.peer(), c.caller, tl::unexpected{std::move(why)}, retry_after, false, false});
+  }
+  void refuse(const call& c, errc code, std::string public_text, member_id leader = {}) {
+    refuse(c, public_failure(code, std::move(public_text), leader));
   }
 
   /// Returns the deadline for the timeout `wanted`, limited to `deadline_max`.
@@ -319,8 +322,9 @@ public:
       return flow_.end_expired(id, false);
     c->doubtful = in_doubt(*c);
     if (c->from.is_last_hop())
-      return close(id, c->doubtful ? fail(errc::outcome_unknown, "the leader lost its leadership")
-                                   : fail(errc::not_leader));
+      return close(id, c->doubtful
+                           ? fail_publicly(errc::outcome_unknown, "the leader lost its leadership")
+                           : fail(errc::not_leader));
     counters_.retried.add(why);
     hold(id);
   }
@@ -449,8 +453,8 @@ public:
   void close_all(const failure& why = {errc::stopped}) {
     for (const auto id : calls_.select([](const call&) { return true; }))
       if (const auto* c = calls_.find(id)) // closing an earlier call may have closed this call
-        close(id, in_doubt(*c) ? fail(errc::outcome_unknown,
-                                      "the call was closed with its request in flight")
+        close(id, in_doubt(*c) ? fail_publicly(errc::outcome_unknown,
+                                               "the call was closed with its request in flight")
                                : tl::unexpected{why});
     forget_closed();
   }
@@ -622,7 +626,8 @@ private:
   void renew(ticket id) {
     auto& written = command_of(id);
     if (session_.is_overtaken(written))
-      return close(id, fail(errc::not_applied, "its session has ended after a later command"));
+      return close(id,
+                   fail_publicly(errc::not_applied, "its session has ended after a later command"));
     written.session = {};
     written.number = {};
     end_flight(*find(id));

@@ -29,10 +29,11 @@ public:
       follow(in);
     for (const auto& [counts, who] : others_)
       if (!own_.is_within(command, seen_->machine_version, counts))
-        return failure{errc::version_not_in_use,
-                       "the build of " + label_of(*seen_, who)
-                           + " lacks the command: update all nodes. A new command needs `static "
-                             "constexpr std::uint32_t since = N;`, and a new member adds_member"};
+        return public_failure(
+            errc::version_not_in_use,
+            "the build of " + label_of(*seen_, who)
+                + " lacks the command: update all nodes. A new command needs `static "
+                  "constexpr std::uint32_t since = N;`, and a new member adds_member");
     return std::nullopt;
   }
 

@@ -146,9 +146,9 @@ public:
     if (c.phase != call_phase::waiting || (!c.from.peer() && !(is_full_ && advances(now))))
       return std::nullopt;
     if (c.from.peer() && !has_leader)
-      return failure{errc::no_leader, "this node has no contact with a leader"};
+      return public_failure(errc::no_leader, "this node has no contact with a leader");
     if (c.from.peer() && advanced_at_ < c.taken_at && now >= advanced_at_ + with_margin(latency()))
-      return failure{errc::timed_out, "the earlier commands of this node do not advance"};
+      return public_failure(errc::timed_out, "the earlier commands of this node do not advance");
     return crowded_out_for(c);
   }
 
@@ -287,7 +287,7 @@ private:
     const auto all = open.select(
         [](const call& c) { return c.phase == call_phase::waiting && c.http.has_left(); });
     for (const auto id : all)
-      shed(id, failure{errc::overloaded, "the caller has closed its connection in a burst"});
+      shed(id, public_failure(errc::overloaded, "the caller has closed its connection in a burst"));
     if (!all.empty())
       forget_closed(open);
   }

@@ -213,8 +213,8 @@ public:
                                      : calls_.close(m.id, fail(errc::stale, {}, view().leader));
     if (m.result && is_cut_off_watch(asked, m.applied, age))
       return calls_.close(
-          m.id, fail(errc::no_leader,
-                     "this node has no contact with a leader, so it receives no changes"));
+          m.id, fail_publicly(errc::no_leader,
+                              "this node has no contact with a leader, so it receives no changes"));
     calls_.close(m.id, std::move(m.result).map([&](bytes body) {
       return reply{.body = std::move(body), .index = m.applied, .age = age};
     }));
@@ -264,7 +264,7 @@ public:
       return c.phase == call_phase::asking && std::get<query>(c.body).kind == query_kind::watch;
     };
     for (const auto id : calls_.select(is_watch))
-      calls_.close(id, fail(errc::stopped, "the node is stopping"));
+      calls_.close(id, fail_publicly(errc::stopped, "the node is stopping"));
   }
 
   /// Leaves the work to `settle`, which the driver calls next.
@@ -360,7 +360,7 @@ private:
       return calls_.refuse(c, errc::busy, awaited_raise(*old).detail);
     if (const auto* written = std::get_if<command>(&c.body))
       if (auto why = complaint(*written, c.from); why.code != errc::none)
-        return calls_.refuse(c, why.code, std::move(why.detail));
+        return calls_.refuse(c, std::move(why));
     const auto* asked = std::get_if<query>(&c.body);
     calls_.counters().taken += c.from.is_last_hop() || c.from.is_relayed()
                                        || (asked && asked->kind == query_kind::watch)
@@ -403,21 +403,23 @@ private:
   /// Returns why a command cannot be proposed; `errc::none` if it can.
   [[nodiscard]] failure complaint(const command& c, detail::call_origin from) const {
     if (from.is_own() && membership_.removed())
-      return {errc::removed, "this node has left the roster: restart it to rejoin"};
+      return public_failure(errc::removed, "this node has left the roster: restart it to rejoin");
     if (options_.check)
       if (auto good = options_.check(c.body); !good)
         return std::move(good.error());
     if (c.body.size() > rules_.command_bytes_max && !roster())
-      return {errc::no_leader, "this node does not know command_bytes_max of its cluster yet"};
+      return public_failure(errc::no_leader,
+                            "this node does not know command_bytes_max of its cluster yet");
     if (c.body.size() > rules_.command_bytes_max)
-      return {errc::too_large, "the command has " + std::to_string(c.body.size())
-                                   + " bytes, but command_bytes_max is "
-                                   + std::to_string(rules_.command_bytes_max)};
+      return public_failure(errc::too_large, "the command has " + std::to_string(c.body.size())
+                                                 + " bytes, but command_bytes_max is "
+                                                 + std::to_string(rules_.command_bytes_max));
     if (!c.session && !from.is_own())
-      return {errc::session_unknown, "the command has no session: open one first"};
+      return public_failure(errc::session_unknown, "the command has no session: open one first");
     if (c.number - c.answered_below >= rules_.session_window)
-      return {errc::overloaded, "the session has too many open requests: session_window is "
-                                    + std::to_string(rules_.session_window)};
+      return public_failure(errc::overloaded,
+                            "the session has too many open requests: session_window is "
+                                + std::to_string(rules_.session_window));
     return {};
   }
 
@@ -555,11 +557,13 @@ private:
 
   [[nodiscard]] failure lacks_version(const bytes& body, std::uint32_t since) const {
     if (options_.since_of(body, protocol_newest) < since)
-      return {errc::version_not_in_use, "the command needs a newer version of its structure: "
-                                        "update all nodes, and run nodectl finish-update"};
-    return {errc::version_not_in_use, "the command needs version " + std::to_string(since)
-                                          + " of the state machine, but the cluster uses "
-                                          + std::to_string(version_)};
+      return public_failure(errc::version_not_in_use,
+                            "the command needs a newer version of its structure: "
+                            "update all nodes, and run nodectl finish-update");
+    return public_failure(errc::version_not_in_use,
+                          "the command needs version " + std::to_string(since)
+                              + " of the state machine, but the cluster uses "
+                              + std::to_string(version_));
   }
 
   void serve(ticket id, call& c) {

@@ -135,32 +135,34 @@ enum class next_step : std::uint8_t {
 
 /// Returns the error of a call that an earlier attempt may have applied. `last` is the error of the
 /// latest one.
-[[nodiscard]] inline failure in_doubt_after(failure last) {
-  return {errc::outcome_unknown, last.code == errc::machine_stopped
-                                     ? std::move(last.detail)
-                                     : "an earlier attempt may have been applied"};
+[[nodiscard]] inline failure in_doubt_after(const failure& last) {
+  if (last.code == errc::machine_stopped)
+    return detail::wrapped(errc::outcome_unknown, {}, last);
+  return public_failure(errc::outcome_unknown, "an earlier attempt may have been applied");
 }
 
 /// Returns the error of a call whose deadline has passed.
 [[nodiscard]] inline failure at_deadline(const call& c) {
   if (in_doubt(c))
-    return {errc::outcome_unknown, "the deadline passed with the request in flight"};
+    return public_failure(errc::outcome_unknown, "the deadline passed with the request in flight");
   if (c.refusal && !is_write(c.body))
-    return {errc::timed_out,
-            "the deadline passed at a stopped state machine: " + c.refusal->detail};
+    return detail::partly_public(errc::timed_out, "the deadline passed at a stopped state machine",
+                                 ": " + c.refusal->detail);
   if (c.phase != call_phase::held && c.phase != call_phase::paused && c.phase != call_phase::parked
       && c.phase != call_phase::waiting)
-    return {errc::timed_out, "the deadline passed before a reply arrived"};
+    return public_failure(errc::timed_out, "the deadline passed before a reply arrived");
   if (c.crowded && !std::get<command>(c.body).session)
-    return {errc::overloaded, "earlier commands have filled session_window until the deadline"};
-  return {errc::no_leader, "the deadline passed before a leader was available"};
+    return public_failure(errc::overloaded,
+                          "earlier commands have filled session_window until the deadline");
+  return public_failure(errc::no_leader, "the deadline passed before a leader was available");
 }
 
 namespace detail {
 
 /// Returns the error of a command that a burst has kept in its line for too long.
 [[nodiscard]] inline failure crowded_out(errc code = errc::overloaded) {
-  return {code, "the cluster cannot complete the earlier commands before the deadline"};
+  return public_failure(code,
+                        "the cluster cannot complete the earlier commands before the deadline");
 }
 
 /// Returns true if an attempt has ended in the line of a healthy node. That node knows only the
@@ -174,9 +176,13 @@ namespace detail {
   const auto meaning = meaning_of(obstacle.code);
   if (meaning == attempt_meaning::crowded && !is_uncertain(expired.code))
     return obstacle;
-  if (obstacle.code != expired.code)
-    expired.detail += "; the last attempt failed with " + std::string{to_string(obstacle.code)}
-                      + (obstacle.detail.empty() ? "" : ": " + obstacle.detail);
+  if (obstacle.code == expired.code)
+    return expired;
+  append_public(expired, "; the last attempt failed with " + std::string{to_string(obstacle.code)});
+  if (obstacle.detail != obstacle.public_text)
+    expired.detail += ": " + obstacle.detail;
+  else if (!obstacle.detail.empty())
+    append_public(expired, ": " + obstacle.detail);
   return expired;
 }
 

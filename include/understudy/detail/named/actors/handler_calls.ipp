@@ -155,9 +155,10 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
     return fail(errc::rejected, to + " would wait for itself: use me.send");
   auto& asked = by.current.asked;
   if (asked.size() == requests_max)
-    return end_attempt(mail::ending::too_large,
-                       {errc::too_large, "a handler makes at most " + std::to_string(requests_max)
-                                             + " requests: continue in a message to its own name"});
+    return end_attempt(
+        mail::ending::too_large,
+        public_failure(errc::too_large, "a handler makes at most " + std::to_string(requests_max)
+                                            + " requests: continue in a message to its own name"));
   if (by.current.decided) // the handler has seen an error that its next attempt may not see
     return fail(errc::outcome_unknown, by.current.decided->reason);
   auto seen = by.current.journal.take();
@@ -170,7 +171,8 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
       std::move(terms)};
   asked.push_back(to);
   auto got = request_or_defer(by, **port, std::move(*what), std::move(own), types)
-                 .value_or(fail(errc::outcome_unknown, "the attempt has ended before the reply"));
+                 .value_or(fail_publicly(errc::outcome_unknown,
+                                         "the attempt has ended before the reply"));
   if (got
       || (got.error().code != errc::outcome_unknown && got.error().code != errc::sequence_reused))
     return got;
@@ -189,9 +191,10 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
     return {};
   const query asked{encode_query<mailboxes>(mail::read_observation{own.id, key}),
                     consistency::session, own.read_at};
-  const auto got = port.query_machine(port.route(), asked, how)
-                       .value_or(fail(errc::stopped, "the attempt has ended before the reply"))
-                       .and_then(decode_reply<mail::read_observation>);
+  const auto got
+      = port.query_machine(port.route(), asked, how)
+            .value_or(fail_publicly(errc::stopped, "the attempt has ended before the reply"))
+            .and_then(decode_reply<mail::read_observation>);
   if (got)
     return own.journal.replay(*got);
   by.effects->again = mail::retry_terms::cut_short(std::chrono::seconds{1});
@@ -207,7 +210,7 @@ template <class Ask>
     const call_port::patience how{by.link->calls->stop_token(*by.link)};
     const auto afresh = [&] {
       return ask(*port, how)
-          .value_or(fail(errc::stopped, "the attempt has ended before the reply"));
+          .value_or(fail_publicly(errc::stopped, "the attempt has ended before the reply"));
     };
     auto key = by.current.journal.key_for(target, what);
     auto earlier = earlier_result(by, *port, key, how);

@@ -213,7 +213,7 @@ UNDERSTUDY_SEAM expected<bytes> body_of(expected<name_reply> got) {
   if (!got)
     return tl::unexpected{std::move(got.error())};
   if (!got->body)
-    return fail(errc::timed_out, "the reply to the query has not changed in time");
+    return fail_publicly(errc::timed_out, "the reply to the query has not changed in time");
   return std::move(*got->body);
 }
 

@@ -100,7 +100,7 @@ UNDERSTUDY_SEAM bool serving_state::block(std::function<caf::message()> run) {
 
 UNDERSTUDY_SEAM void serving_state::succeed(bytes reply) {
   if (effects->again.is_deferral || current.decided)
-    return end_with(mail::ending::crashed, {});
+    return end_with(mail::ending::crashed, std::string{});
   if (!effects->erases)
     reset_later_fields();
   if (!current.mistake.empty())

@@ -62,9 +62,10 @@ public:
   /// Returns the results for the next request.
   [[nodiscard]] expected<std::vector<mail::observation>> take() {
     if (size_ > seen_bytes_max)
-      return fail(errc::too_large, "the results of me.query before a me.request exceed "
-                                       + std::to_string(seen_bytes_max)
-                                       + " bytes: query less, or continue in a further message");
+      return fail_publicly(errc::too_large,
+                           "the results of me.query before a me.request exceed "
+                               + std::to_string(seen_bytes_max)
+                               + " bytes: query less, or continue in a further message");
     size_ = 0;
     return std::exchange(seen_, {});
   }

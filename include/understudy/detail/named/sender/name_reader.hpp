@@ -46,10 +46,10 @@ public:
     ++newest_.value;
     if (auto bad
         = check_range("the size of kind and name", what.to.size(), 1, mail::address_bytes_max)) {
-      then(fail(errc::rejected, std::move(*bad)));
+      then(fail_publicly(errc::rejected, std::move(*bad)));
     } else if (open_.size() >= open_max) {
-      then(fail(errc::overloaded,
-                "this process has " + std::to_string(open_max) + " open queries of named actors"));
+      then(fail_publicly(errc::overloaded, "this process has " + std::to_string(open_max)
+                                               + " open queries of named actors"));
     } else {
       const auto& how = what.asked;
       unsent_[{how.consistency, how.at_least, how.age_max, what.timeout}][what.to].push_back(
@@ -60,7 +60,9 @@ public:
     return newest_;
   }
 
-  void cancel(ticket number) { end(number, fail(errc::stopped, "the wait was cancelled")); }
+  void cancel(ticket number) {
+    end(number, fail_publicly(errc::stopped, "the wait was cancelled"));
+  }
 
   [[nodiscard]] instant step(instant now) {
     while (!deadlines_.empty() && deadlines_.begin()->first <= now)

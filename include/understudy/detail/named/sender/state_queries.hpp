@@ -49,7 +49,7 @@ private:
       return tl::unexpected{understudy::detail::partly_public(errc::rejected, "the query threw",
                                                               std::string{": "} + e.what())};
     } catch (...) {
-      return fail(errc::rejected, "the query threw");
+      return fail_publicly(errc::rejected, "the query threw");
     }
   }
 

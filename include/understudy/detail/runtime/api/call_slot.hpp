@@ -122,9 +122,10 @@ private:
 
   void abandon() {
     if (held_)
-      answer(in_flight_ && changes_data_
-                 ? fail(errc::outcome_unknown, "the node stopped with the request in flight")
-                 : fail(errc::stopped, "the node or client is stopped"));
+      answer(
+          in_flight_ && changes_data_
+              ? fail_publicly(errc::outcome_unknown, "the node stopped with the request in flight")
+              : fail_publicly(errc::stopped, "the node or client is stopped"));
   }
 
   alignas(void*) std::array<std::byte, sizeof(void*) + inline_bytes> space_;
@@ -148,8 +149,9 @@ enum class checked : bool { no, yes };
 [[nodiscard]] inline failure unreadable_reply(failure why, bool changes_data) {
   if (!changes_data)
     return why;
-  return {errc::outcome_unknown,
-          "the command was applied, but its reply cannot be decoded: " + why.detail};
+  return partly_public(errc::outcome_unknown,
+                       "the command was applied, but its reply cannot be decoded",
+                       ": " + why.detail);
 }
 
 } // namespace detail

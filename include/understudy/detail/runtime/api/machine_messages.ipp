@@ -16,7 +16,7 @@ namespace understudy::detail {
     return tl::unexpected{detail::partly_public(errc::rejected, "the request cannot be encoded",
                                                 std::string{": "} + e.what())};
   } catch (...) {
-    return fail(errc::rejected, "the request cannot be encoded");
+    return fail_publicly(errc::rejected, "the request cannot be encoded");
   }
 }
 

@@ -55,7 +55,7 @@ public:
   void call(const executor& on, std::function<void()> callback) {
     begin_to_wait();
     const auto result = std::make_shared<result_slot<void>>(
-        failure{errc::rejected, "its executor has dropped a callback"},
+        public_failure(errc::rejected, "its executor has dropped a callback"),
         in_actor<expected<void>>([this](const expected<void>& got) { on_reply(got); }));
     const auto task = [result, callback = std::move(callback)] {
       const auto thrown = thrown_by(callback);

@@ -46,7 +46,7 @@ template <class Result, class Look>
 [[nodiscard]] std::future<expected<Result>> ask_monitor(const node_body& body, Look look,
                                                         result_taker<Result> then) {
   return ask_inside<Result>(
-      body, &member_handles::monitor, {errc::stopped, "the node is stopped"},
+      body, &member_handles::monitor, public_failure(errc::stopped, "the node is stopped"),
       [&](auto slot) {
         return monitor_control{look_from_outside{[slot = std::move(slot), look = std::move(look)](
                                                      monitor& m) { slot->answer(look(m)); }}};
@@ -214,7 +214,7 @@ UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval dea
 
 UNDERSTUDY_SEAM void node_body::reserve(std::size_t count, result_taker<reservation> then) const {
   auto slot = std::make_shared<result_slot<reservation>>(
-      failure{errc::stopped, "the node or client is stopped"}, std::move(then));
+      public_failure(errc::stopped, "the node or client is stopped"), std::move(then));
   if (const auto now = newest(); !now->shared->closed)
     post_from_outside(now->engine->forwarder,
                       forwarder_control{reserve_calls{count, std::move(slot)}});
@@ -325,9 +325,9 @@ UNDERSTUDY_SEAM std::future<expected<log_index>>
 node_body::give_order(order what, result_taker<log_index> then) const {
   const auto otherwise
       = newest()->shared->closed
-            ? failure{errc::stopped, "the node is stopped"}
-            : failure{errc::outcome_unknown,
-                      "the node stopped before the leader replied to the admin request"};
+            ? public_failure(errc::stopped, "the node is stopped")
+            : public_failure(errc::outcome_unknown,
+                             "the node stopped before the leader replied to the admin request");
   return detail::ask_inside<log_index>(
       *this, &member_handles::monitor, otherwise,
       [&](auto slot) {
@@ -340,13 +340,14 @@ UNDERSTUDY_SEAM std::future<expected<log_index>>
 node_body::snapshot_now(result_taker<log_index> then) const {
   return detail::ask_inside<log_index>(
       *this, &member_handles::core,
-      {errc::stopped, "the node stopped before the snapshot was stored"},
+      public_failure(errc::stopped, "the node stopped before the snapshot was stored"),
       [](auto slot) { return core_control{snapshot_from_outside{std::move(slot)}}; },
       std::move(then));
 }
 
 UNDERSTUDY_SEAM std::future<expected<void>> node_body::ping() const {
-  auto slot = std::make_shared<result_slot<void>>(failure{errc::stopped, "the node is stopped"});
+  auto slot
+      = std::make_shared<result_slot<void>>(public_failure(errc::stopped, "the node is stopped"));
   auto result = slot->future();
   const auto now = newest();
   if (is_between_lives(*now->shared))
@@ -373,7 +374,7 @@ node_body::plan_if(std::vector<supposed> what, result_taker<forecast> then) cons
 UNDERSTUDY_SEAM std::future<expected<cluster_survey>>
 node_body::survey(member_id without, result_taker<cluster_survey> then) const {
   return detail::ask_inside<cluster_survey>(
-      *this, &member_handles::monitor, {errc::stopped, "the node is stopped"},
+      *this, &member_handles::monitor, public_failure(errc::stopped, "the node is stopped"),
       [&](auto slot) { return monitor_control{survey_from_outside{without, std::move(slot)}}; },
       std::move(then));
 }

@@ -47,8 +47,6 @@ namespace detail {
 
 /// Returns the reason why a node is not ready, and its progress if it catches up. A full or slow
 /// disk is a problem too. Returns an empty text if there is none.
-///
-/// A slow disk comes last, so a text that begins with it shows that the node has no other problem.
 [[nodiscard]] inline std::string problem_of(const node_status& now) {
   auto text = detail::main_problem_of(now);
   if (!now.disk_full && now.slow_sync_time.count() > 0)
@@ -72,6 +70,9 @@ namespace detail {
   for (const auto& one : status.remarks)
     if (report.remarks.size() < decisions_max / 2 && one != report.problem)
       report.remarks.push_back(understudy::detail::cut_text(one, 500));
+  report.public_problem = problem_of(detail::public_view(status));
+  report.is_only_slow = !report.problem.empty() && detail::main_problem_of(status).empty();
+  report.differs = !status.divergences.empty();
   report.named_slots = status.named_slots;
   report.state = seats.compared_state();
   report.keeps_after = status.measures.core.keeps_after;

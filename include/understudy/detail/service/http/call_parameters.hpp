@@ -26,9 +26,10 @@ public:
     return {};
   }
 
+  /// The text is public, because it describes the caller's own input.
   void note(failure why) {
     if (status_)
-      status_ = tl::unexpected{std::move(why)};
+      status_ = tl::unexpected{understudy::detail::published(std::move(why))};
   }
 
   [[nodiscard]] const expected<void>& status() const { return status_; }
@@ -95,7 +96,7 @@ public:
     return take(freshness_of(asked_));
   }
 
-  void refuse(std::string why) { note({errc::invalid_option, std::move(why)}); }
+  void refuse(std::string why) { note(public_failure(errc::invalid_option, std::move(why))); }
 
   /// Fails for an unknown parameter, or else with the first failure.
   [[nodiscard]] expected<void> finish() const {

@@ -33,7 +33,7 @@ inline constexpr double limit_seconds_max = 60;
 inline constexpr double age_seconds_max = 86'400;
 
 [[nodiscard]] inline tl::unexpected<failure> bad_parameter(std::string why) {
-  return fail(errc::invalid_option, std::move(why));
+  return fail_publicly(errc::invalid_option, std::move(why));
 }
 
 /// Returns a parameter unless it is empty, which is how many encoders write an absent value.

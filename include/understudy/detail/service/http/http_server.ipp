@@ -61,8 +61,8 @@ inline expected<tcp::acceptor> listen_at(asio::io_context& context, const protoc
       return listener;
     first_error = first_error ? first_error : failed;
   }
-  return fail(errc::invalid_option,
-              "cannot listen at " + host_and_port(at) + ": " + first_error.message());
+  return fail_publicly(errc::invalid_option,
+                       "cannot listen at " + host_and_port(at) + ": " + first_error.message());
 }
 
 } // namespace detail

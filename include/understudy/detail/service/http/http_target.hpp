@@ -67,7 +67,7 @@ struct http_target {
 
 /// Fails with `undecodable`. A `+` is a space in the query, as in HTML forms, but not in the path.
 [[nodiscard]] inline expected<http_target> parse_target(std::string_view text) {
-  const auto invalid = [](const char* why) { return fail(errc::undecodable, why); };
+  const auto invalid = [](const char* why) { return fail_publicly(errc::undecodable, why); };
   const auto* bad_escape = "each % in a path or a query needs two hexadecimal digits";
   if (text.find('#') != text.npos)
     return invalid("a path or a query cannot contain #; write %23");

@@ -42,7 +42,9 @@ public:
     return fields;
   }
 
-  void refuse(const std::string& why) { failure_->note({errc::undecodable, place_ + why}); }
+  void refuse(const std::string& why) {
+    failure_->note(public_failure(errc::undecodable, place_ + why));
+  }
 
   /// Fails if a field is not among `known`.
   void only(const std::vector<std::string>& known) {
@@ -181,8 +183,9 @@ private:
     if (found && found->size() <= most)
       return std::move(*found);
     if (found)
-      failure_->note({errc::too_large, "'" + name + "' has " + std::to_string(found->size())
-                                           + " items; the maximum is " + std::to_string(most)});
+      failure_->note(
+          public_failure(errc::too_large, "'" + name + "' has " + std::to_string(found->size())
+                                              + " items; the maximum is " + std::to_string(most)));
     return nlohmann::json::array();
   }
 

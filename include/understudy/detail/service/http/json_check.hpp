@@ -111,7 +111,7 @@ private:
   detail::json_checker checker{text, values_max};
   const auto zero = text.find('\0'); // the parser would ignore the rest
   if (nlohmann::json::sax_parse(text, &checker) && text.find_first_not_of('\0', zero) != text.npos)
-    return fail(errc::undecodable, place_in(text, zero) + ": unexpected byte 0");
+    return fail_publicly(errc::undecodable, place_in(text, zero) + ": unexpected byte 0");
   return checker.result;
 }
 

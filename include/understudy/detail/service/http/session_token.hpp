@@ -57,8 +57,8 @@ namespace understudy::web::http_sessions {
 [[nodiscard]] inline expected<void> check_known(cluster_id cluster) {
   if (cluster)
     return {};
-  return fail(errc::no_leader,
-              "this node does not know its cluster yet; try again, or use another node");
+  return fail_publicly(errc::no_leader,
+                       "this node does not know its cluster yet; try again, or use another node");
 }
 
 /// Returns the session of a token. Fails with `session_unknown` unless it is from `cluster`.
@@ -67,8 +67,8 @@ namespace understudy::web::http_sessions {
     return tl::unexpected{std::move(known.error())};
   if (const auto session = read_session_token(cluster, token))
     return *session;
-  return fail(errc::session_unknown,
-              "'" + understudy::detail::cut_text(token, 80) + "' is not a session of this cluster");
+  return fail_publicly(errc::session_unknown, "'" + understudy::detail::cut_text(token, 80)
+                                                  + "' is not a session of this cluster");
 }
 
 /// Reads the three headers that name a write.

@@ -93,7 +93,7 @@ namespace detail {
 /// file needs the mode of a key file. An error text never contains a part of its content.
 [[nodiscard]] inline expected<std::vector<std::string>> read_token_file(const std::string& path) {
   if (understudy::detail::may_be_secret(path, token_bytes_min))
-    return fail(errc::invalid_option, detail::hidden_token_path);
+    return fail_publicly(errc::invalid_option, detail::hidden_token_path);
   const auto content = security::read_file("token", path, security::readable_by::this_process,
                                            token_file_bytes_max);
   if (!content)

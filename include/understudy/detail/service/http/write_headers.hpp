@@ -76,8 +76,9 @@ inline constexpr std::array unsupported_headers{
 [[nodiscard]] inline expected<void> check_write_headers(const http_request& asked) {
   for (const auto& header : asked.headers)
     if (const auto why = detail::complaint_about(header, asked); !why.empty())
-      return fail(errc::invalid_option,
-                  "the header " + understudy::detail::cut_text(header.first, 80) + ' ' + why);
+      return fail_publicly(errc::invalid_option,
+                           "the header " + understudy::detail::cut_text(header.first, 80) + ' '
+                               + why);
   return {};
 }
 

@@ -70,8 +70,8 @@ inline void add_stream(catalog& to, const std::string& name, const std::string& 
                                                         const std::string& offer) {
   const auto begin = offer.find('/');
   if (offer.size() == begin + topics_path.size())
-    return fail(errc::invalid_option,
-                "'" + offer + "' must end with the name of a topic, or with *");
+    return fail_publicly(errc::invalid_option,
+                         "'" + offer + "' must end with the name of a topic, or with *");
   return all.find_topics(offer.substr(0, begin > 0 ? begin - 1 : 0)).map([&](catalog_entry found) {
     found.name = offer.substr(begin);
     return found;
@@ -129,7 +129,8 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
                 std::string{"admin.api: a serialize has thrown for its initial value: "}
                     + e.what());
   } catch (...) {
-    return fail(errc::invalid_option, "admin.api: a serialize has thrown for its initial value");
+    return fail_publicly(errc::invalid_option,
+                         "admin.api: a serialize has thrown for its initial value");
   }
 }
 
@@ -159,16 +160,17 @@ UNDERSTUDY_SEAM expected<catalog_entry> catalog::find(std::string_view name) con
   for (const auto& one : known)
     if (hint.empty() && one.substr(one.find_last_of("./") + 1) == name)
       hint = "; did you mean " + one + '?';
-  return fail(errc::invalid_option,
-              "the service describes no request '"
-                  + std::string{understudy::detail::cut_text(name, 80)} + "'"
-                  + (hint.empty() ? "; nodectl api lists those of admin.api" : hint));
+  return fail_publicly(errc::invalid_option,
+                       "the service describes no request '"
+                           + std::string{understudy::detail::cut_text(name, 80)} + "'"
+                           + (hint.empty() ? "; nodectl api lists those of admin.api" : hint));
 }
 
 UNDERSTUDY_SEAM expected<std::vector<catalog_entry>>
 catalog::offer(const std::vector<std::string>& names) const {
-  const auto refusal
-      = [](const std::string& why) { return fail(errc::invalid_option, "admin.offers: " + why); };
+  const auto refusal = [](const std::string& why) {
+    return fail_publicly(errc::invalid_option, "admin.offers: " + why);
+  };
   std::vector<catalog_entry> offered;
   for (const auto& name : names) {
     const bool is_stream = (':' + name).find(':' + std::string{topics_path}) != name.npos;
@@ -195,9 +197,9 @@ catalog::find_mailboxes(std::string_view name) const {
       return one;
     names += " '" + one.name + "'";
   }
-  return fail(errc::invalid_option, names.empty()
-                                        ? "the state machine has no mailboxes"
-                                        : "name one of the members with mailboxes:" + names);
+  return fail_publicly(errc::invalid_option,
+                       names.empty() ? "the state machine has no mailboxes"
+                                     : "name one of the members with mailboxes:" + names);
 }
 
 UNDERSTUDY_SEAM expected<catalog_entry> catalog::find_topics(std::string_view name) const {
@@ -207,8 +209,9 @@ UNDERSTUDY_SEAM expected<catalog_entry> catalog::find_topics(std::string_view na
       return one;
     names += " '" + one.name + "'";
   }
-  return fail(errc::invalid_option, names.empty() ? "the service describes no topics"
-                                                  : "name one of the members with topics:" + names);
+  return fail_publicly(errc::invalid_option, names.empty()
+                                                 ? "the service describes no topics"
+                                                 : "name one of the members with topics:" + names);
 }
 
 [[nodiscard]] inline std::string entry_json(const catalog_entry& entry) {

@@ -32,8 +32,8 @@ struct conversion_failure {
 inline void check_converted_size(std::size_t size) {
   if (size > converted_bytes_max)
     throw conversion_failure{
-        {errc::too_large,
-         "the converted value has more than " + std::to_string(converted_bytes_max) + " bytes"}};
+        public_failure(errc::too_large, "the converted value has more than "
+                                            + std::to_string(converted_bytes_max) + " bytes")};
 }
 
 /// Returns true if an optional has its value in an array, because that value can be null too.

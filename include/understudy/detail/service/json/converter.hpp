@@ -30,9 +30,9 @@ struct converted_value {
   [[nodiscard]] expected<void> check_repeatable() const {
     if (varying.empty())
       return {};
-    return fail(errc::undecodable,
-                "'" + varying
-                    + "' is missing, and would have another initial value in a retry: set it");
+    return fail_publicly(
+        errc::undecodable,
+        "'" + varying + "' is missing, and would have another initial value in a retry: set it");
   }
 };
 

@@ -36,7 +36,7 @@ UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& typ
   } catch (conversion_failure& failed) {
     return tl::unexpected{std::move(failed.why)};
   } catch (...) {
-    return fail(errc::undecodable, "a missing field has no usable initial value");
+    return fail_publicly(errc::undecodable, "a missing field has no usable initial value");
   }
 }
 
@@ -99,10 +99,10 @@ json_of(const description& type, wire::detail::value_writer value, hidden_fields
   if (!field)
     return field;
   if (field->starts_with("\"_base64"))
-    return fail(errc::undecodable, "a string is not UTF-8: make it a field of a struct");
+    return fail_publicly(errc::undecodable, "a string is not UTF-8: make it a field of a struct");
   if (field->starts_with("\"_bytes") && type.form != form::record)
-    return fail(errc::undecodable,
-                "the value does not fit its description: declare is_opaque in its type");
+    return fail_publicly(errc::undecodable,
+                         "the value does not fit its description: declare is_opaque in its type");
   return field->substr(field->find(':') + 1);
 }
 

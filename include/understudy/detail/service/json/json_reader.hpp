@@ -53,9 +53,9 @@ private:
   void value(const description& part, const json_tree& given) {
     check_converted_size(to_.size());
     if (++values_ > values_max_)
-      throw conversion_failure{
-          {errc::too_large, "with the initial values of its missing fields, the body has more than "
-                                + std::to_string(values_max_) + " values"}};
+      throw conversion_failure{public_failure(
+          errc::too_large, "with the initial values of its missing fields, the body has more than "
+                               + std::to_string(values_max_) + " values")};
     const auto& type = part.resolved();
     type.codes ? coded_enum(type, given) : content(type, given);
   }
@@ -332,8 +332,8 @@ private:
   }
 
   [[noreturn]] void refuse(const std::string& why) const {
-    throw conversion_failure{
-        {errc::undecodable, (path_.empty() ? "the body " : "'" + path_ + "' ") + why}};
+    throw conversion_failure{public_failure(
+        errc::undecodable, (path_.empty() ? "the body " : "'" + path_ + "' ") + why)};
   }
 
   const std::uint32_t version_;

@@ -134,9 +134,9 @@ private:
   if (nlohmann::json::sax_parse(text, &builder))
     return builder.take();
   if (builder.is_too_deep())
-    return fail(errc::too_large,
-                "values are nested more than " + std::to_string(json_depth_max) + " levels deep");
-  return fail(errc::undecodable, "the text is not JSON");
+    return fail_publicly(errc::too_large, "values are nested more than "
+                                              + std::to_string(json_depth_max) + " levels deep");
+  return fail_publicly(errc::undecodable, "the text is not JSON");
 }
 
 } // namespace understudy::web::detail

@@ -69,7 +69,7 @@ private:
   }
 
   [[noreturn]] static void refuse(const std::string& path, const std::string& why) {
-    throw conversion_failure{{errc::undecodable, "'" + path + "' " + why}};
+    throw conversion_failure{public_failure(errc::undecodable, "'" + path + "' " + why)};
   }
 
   bool allows_gaps_;
@@ -81,9 +81,9 @@ private:
 read_state(const catalog& all, const std::string& address, const std::string& json, bool is_new) {
   const auto* kind = all.kind_of(address);
   if (!kind || address == kind->name + '/')
-    return fail(errc::invalid_option,
-                "'" + understudy::detail::cut_text(address, 80)
-                    + "' must be KIND/NAME, with a kind that admin.api describes");
+    return fail_publicly(errc::invalid_option,
+                         "'" + understudy::detail::cut_text(address, 80)
+                             + "' must be KIND/NAME, with a kind that admin.api describes");
   auto made = bytes_from_json(*kind->state, json, true);
   if (!made)
     return made;
@@ -98,7 +98,7 @@ read_state(const catalog& all, const std::string& address, const std::string& js
   } catch (const std::exception& e) {
     return fail(errc::undecodable, std::string{"the kind cannot encode the state: "} + e.what());
   } catch (...) {
-    return fail(errc::undecodable, "the kind cannot encode the state");
+    return fail_publicly(errc::undecodable, "the kind cannot encode the state");
   }
 }
 

@@ -42,7 +42,7 @@ inline async_page page_of(const any_node& node, io_loop& loop, page::access how)
   const auto ask = [calls = node.async(loop.executor()), &loop](member_id without,
                                                                 std::function<void(survey)> then) {
     calls.survey(without).then(loop.within<survey>(
-        2 * async_page::period, fail(errc::timed_out, "the node did not reply in time"),
+        2 * async_page::period, fail_publicly(errc::timed_out, "the node did not reply in time"),
         std::move(then)));
   };
   return async_page{ask, how};

@@ -67,7 +67,8 @@ template <class M> struct combination {
     if (auto result = with_member<expected<Result>>(number, use))
       return std::move(*result);
     if (number == wire::adopted_member)
-      return fail(errc::undecodable, "the request names no member of the combined machine");
+      return fail_publicly(errc::undecodable,
+                           "the request names no member of the combined machine");
     return fail(code, "this build has no member with the number " + std::to_string(number));
   }
 

@@ -90,9 +90,9 @@ private:
     } else if (!done) {
       is_in_doubt_ = is_in_doubt_ || contender::may_have_effect(done.error().code);
     } else if (!*done) {
-      verdict_ = is_in_doubt_
-                     ? fail(errc::outcome_unknown, "the claim has ended, and a reply is lost")
-                     : fail(errc::rejected, "the claim has already ended");
+      verdict_ = is_in_doubt_ ? fail_publicly(errc::outcome_unknown,
+                                              "the claim has ended, and a reply is lost")
+                              : fail_publicly(errc::rejected, "the claim has already ended");
     }
   }
 

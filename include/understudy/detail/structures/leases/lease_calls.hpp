@@ -47,7 +47,9 @@ template <class Result> class waiting_order : public lease_order {
 public:
   explicit waiting_order(result_taker<Result> then) : then_{std::move(then)} {}
 
-  ~waiting_order() override { finish(fail(errc::stopped, "the node or client has stopped")); }
+  ~waiting_order() override {
+    finish(fail_publicly(errc::stopped, "the node or client has stopped"));
+  }
 
   bool fail_wait(failure why) final { return finish(tl::unexpected{std::move(why)}); }
 
@@ -72,7 +74,7 @@ void begin_order(lease_handler& at, const typename Order::request& what,
   const contender_terms terms = order->terms();
   if (auto bad = first_of(
           {check_duration("lease", terms.lease, std::chrono::milliseconds{1}), order->check()}))
-    order->fail_wait({errc::rejected, std::move(*bad)});
+    order->fail_wait(public_failure(errc::rejected, std::move(*bad)));
   else
     begin_wait(at, std::move(order), terms, stop);
 }

@@ -85,7 +85,9 @@ private:
     std::optional<lease_call::kind> last_call = {};
   };
 
-  [[nodiscard]] static failure cancelled() { return {errc::stopped, "the wait was cancelled"}; }
+  [[nodiscard]] static failure cancelled() {
+    return public_failure(errc::stopped, "the wait was cancelled");
+  }
 
   /// Calls `what` in the keeper's thread, if the handler of `to` still exists.
   static void post(const lease_link& to, std::function<void(lease_handler&)> what,
@@ -108,8 +110,9 @@ private:
     if (stop.stop_requested()) {
       order->fail_wait(cancelled());
     } else if (orders_.size() >= orders_max) {
-      order->fail_wait({errc::overloaded,
-                        "this process has " + std::to_string(orders_max) + " waits and leases"});
+      order->fail_wait(
+          public_failure(errc::overloaded,
+                         "this process has " + std::to_string(orders_max) + " waits and leases"));
     } else {
       const auto who = draw_id();
       if (stop.stop_possible())

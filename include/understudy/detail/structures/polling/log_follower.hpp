@@ -178,9 +178,9 @@ private:
     if (got && got->index < needed_)
       doubt_.reset();
     else if (got)
-      raise_doubt({errc::stale, "this node applies no entries"}, now);
+      raise_doubt(public_failure(errc::stale, "this node applies no entries"), now);
     else if (got.error().code != errc::overloaded)
-      raise_doubt({errc::no_leader, "this node reaches no leader"}, now);
+      raise_doubt(public_failure(errc::no_leader, "this node reaches no leader"), now);
   }
 
   void raise_doubt(const failure& why, instant now) {

@@ -61,8 +61,8 @@ public:
     for (const auto& name : one.terms.further_topics)
       join(one, name);
     if (all_.size() > subscribers_max)
-      end(id, {errc::overloaded,
-               "this process has " + std::to_string(subscribers_max) + " subscriptions"});
+      end(id, public_failure(errc::overloaded, "this process has " + std::to_string(subscribers_max)
+                                                   + " subscriptions"));
   }
 
   /// Reports that a subscriber is done with its batch.
@@ -157,9 +157,10 @@ private:
     UNDERSTUDY_ASSERT(is_new, "a subscriber has one source in a topic");
     one.sources.push_back({in, one.terms.start.after});
     if (name.empty() || name.size() > topic_name_bytes_max)
-      end(one.id, {errc::rejected, "the topic's name has " + std::to_string(name.size())
-                                       + " bytes, but must have 1 to "
-                                       + std::to_string(topic_name_bytes_max)});
+      end(one.id,
+          public_failure(errc::rejected, "the topic's name has " + std::to_string(name.size())
+                                             + " bytes, but must have 1 to "
+                                             + std::to_string(topic_name_bytes_max)));
   }
 
   void serve(subscriber& one, instant now) {
@@ -454,7 +455,8 @@ private:
                      : at.number > newest.number
                          ? "this cluster has not reached the number " + number
                          : "events after the number " + number + " may have been dropped";
-    return {errc::history_lost, "topic '" + name + "': " + why + "; read the state again"};
+    return public_failure(errc::history_lost,
+                          "topic '" + name + "': " + why + "; read the state again");
   }
 
   call_driver& driver_;

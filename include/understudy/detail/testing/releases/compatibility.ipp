@@ -185,7 +185,8 @@ private:
   [[nodiscard]] std::string run(const release_line& line, const bytes& request) {
     ++at_.index;
     at_.stamp = at_.stamp + std::chrono::seconds{1};
-    const auto reply = line.key.starts_with("sample query ")
+    constexpr std::string_view query_key = "sample query ";
+    const auto reply = line.key.starts_with(query_key)
                            ? machine_->answer(request, {at_.index, at_.stamp})
                            : machine_->apply(request, at_, nullptr);
     if (reply)

@@ -161,4 +161,11 @@ inline constexpr std::string_view code_end = "] ";
   return fits(remark, "it differs from * in *", unused);
 }
 
+/// Leaves out the reason for which the leader has refused an admin request.
+[[nodiscard]] inline std::string public_decision(const std::string& sentence) {
+  std::uint64_t unused = 0;
+  return fits(sentence, "Request of * refused: *", unused) ? "An admin request was refused."
+                                                           : sentence;
+}
+
 } // namespace understudy::detail::old_texts

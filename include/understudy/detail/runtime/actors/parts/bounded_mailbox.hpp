@@ -70,8 +70,9 @@ private:
       return true;
     if (what.mid.is_request()) {
       this->shared().board.count_refused(errc::overloaded);
-      refuse_request(what, as_caf_error({errc::overloaded, "too many messages wait for the part \""
-                                                               + limit_.part_name + '"'}));
+      refuse_request(what, as_caf_error(public_failure(errc::overloaded,
+                                                       "too many messages wait for the part \""
+                                                           + limit_.part_name + '"')));
       return false;
     }
     if (what.content().match_elements<from_peer>())

@@ -110,7 +110,7 @@ public:
   /// Ends without a release, because no command can be sent.
   void on_node_ended() {
     if (!is_finished_)
-      finish(fail(errc::stopped, "the node has stopped before the release of the lease"));
+      finish(fail_publicly(errc::stopped, "the node has stopped before the release of the lease"));
   }
 
 private:
@@ -135,7 +135,7 @@ private:
     else if (!attempt_ && now >= next_attempt_)
       begin_attempt();
     else if (attempt_ && attempt_->actor == life::running && stop_by_ && now >= *stop_by_)
-      finish(fail(errc::timed_out, "the actor has not ended within stop_limit"));
+      finish(fail_publicly(errc::timed_out, "the actor has not ended within stop_limit"));
   }
 
   void begin_attempt() {
@@ -161,7 +161,7 @@ private:
 
   void end_attempt(const contender& lease, instant now) {
     if (stop_by_ && lease.may_have_lease())
-      return finish(fail(errc::outcome_unknown, "the release of the lease got no reply"));
+      return finish(fail_publicly(errc::outcome_unknown, "the release of the lease got no reply"));
     if (!stop_by_ && attempt_->actor == life::unborn)
       driver_.warn("it cannot wait for its lease: " + lease.why().detail);
     attempt_.reset();

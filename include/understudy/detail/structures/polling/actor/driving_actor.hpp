@@ -94,7 +94,7 @@ private:
     if (const auto body = body_.lock())
       body->call(std::move(routed), deadline, std::move(slot));
     else
-      slot.answer(fail(errc::stopped, "the node or client is stopped"));
+      slot.answer(fail_publicly(errc::stopped, "the node or client is stopped"));
   }
 
   [[nodiscard]] bool may_reenter() const override {

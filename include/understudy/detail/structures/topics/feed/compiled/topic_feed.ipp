@@ -61,7 +61,7 @@ UNDERSTUDY_SEAM void topic_feed::begin(subscription_terms terms, const std::stop
   });
   on_stop_.emplace(stop, [this] {
     hub_->post([id = id_](topic_actor& in) {
-      in.reader.end(id, {errc::stopped, "the subscription was cancelled"});
+      in.reader.end(id, public_failure(errc::stopped, "the subscription was cancelled"));
     });
   });
 }
