@@ -31,7 +31,7 @@ namespace understudy::detail {
 [[nodiscard]] inline std::optional<std::uint64_t> layout_vote_of(const configuration& in,
                                                                  member_id who) {
   const auto found = std::ranges::find(in.layout_votes, who, &layout_vote::who);
-  if (found == in.layout_votes.end() || layout_draft::is_one(found->digest))
+  if (found == in.layout_votes.end() || found->is_draft())
     return std::nullopt;
   return found->digest;
 }
@@ -39,7 +39,7 @@ namespace understudy::detail {
 [[nodiscard]] inline std::vector<std::uint64_t> drafts_of(const configuration& in, member_id who) {
   std::vector<std::uint64_t> all;
   for (const auto& one : in.layout_votes)
-    if (one.who == who && layout_draft::is_one(one.digest))
+    if (one.who == who && one.is_draft())
       all.push_back(one.digest);
   return all;
 }
@@ -169,7 +169,7 @@ namespace understudy::detail {
   const auto commands = declared_commands(next, who, recorded_commands(next));
   auto& votes = next.layout_votes;
   std::erase_if(votes, [&](const layout_vote& one) {
-    return one.who == who.id ? layout_draft::is_one(one.digest)
+    return one.who == who.id ? one.is_draft()
                              : std::ranges::count(next.members, one.who, &member::id) == 0;
   });
   for (const auto one : *drafts)

@@ -343,7 +343,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   (*who)->protocol_version = what.protocol_version;
   if (std::exchange((*who)->machine_version, what.machine_version) != what.machine_version)
     std::erase_if(next.layout_votes, [&](const layout_vote& one) { // they are of the other version
-      return one.who == what.who && layout_draft::is_one(one.digest);
+      return one.who == what.who && one.is_draft();
     });
   if (auto good = acceptable_member(**who); !good)
     return tl::unexpected{good.error()};

@@ -67,7 +67,7 @@ namespace understudy::detail {
   if (in.layout.version >= in.machine_version)
     return false;
   auto votes = in.layout_votes;
-  std::erase_if(votes, [](const layout_vote& one) { return layout_draft::is_one(one.digest); });
+  std::erase_if(votes, [](const layout_vote& one) { return one.is_draft(); });
   const auto differs = [&](const layout_vote& one) { return one.digest != votes.front().digest; };
   const auto is_silent = [&](const member_status& m) {
     return s.leader == s.id && m.id != s.id && !m.in_contact && !votes.empty()

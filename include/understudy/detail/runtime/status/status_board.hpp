@@ -225,6 +225,19 @@ inline void add_roster(node_status& s, const status_notes& notes) {
 }
 
 /// Builds a status from the notes. Values that follow from the roster are computed on each call.
+[[nodiscard]] inline failure obstacle_in(const status_notes& notes, member_id leader) {
+  const auto& roster = notes.core.committed.content;
+  const auto& usual
+      = !leader && notes.refusal.code != errc::none ? notes.refusal : notes.core.incoming.obstacle;
+  if (!roster)
+    return usual.code == errc::none ? notes.obstacle : usual;
+  if (!notes.lost_files.empty())
+    return {errc::storage_missing, notes.lost_files};
+  if (notes.obstacle.code == errc::removed || notes.obstacle.code == errc::cluster_mismatch)
+    return notes.obstacle;
+  return roster->awaits_raise() && leader && has_caught_up(notes) ? awaited_raise(*roster) : usual;
+}
+
 [[nodiscard]] inline node_status as_status(member_id self, const status_notes& notes) {
   const auto& core = notes.core;
   node_status s{.id = self, .name = notes.name, .zone = notes.zone};
@@ -270,25 +283,14 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.trouble = notes.trouble;
   if (core.newest.content)
     add_voters(s, notes);
-  s.obstacle
-      = !s.leader && notes.refusal.code != errc::none ? notes.refusal : core.incoming.obstacle;
+  s.obstacle = published(obstacle_in(notes, s.leader));
   if (!core.committed.content) {
-    if (s.obstacle.code == errc::none)
-      s.obstacle = notes.obstacle;
-    s.obstacle = published(std::move(s.obstacle));
     s.why_not_voter = "has not entered a cluster";
     if (s.obstacle.code != errc::none)
       s.why_not_voter += ": " + s.obstacle.public_text;
     return s;
   }
   const auto& roster = *core.committed.content;
-  if (notes.obstacle.code == errc::removed || notes.obstacle.code == errc::cluster_mismatch)
-    s.obstacle = notes.obstacle;
-  else if (roster.awaits_raise() && s.leader && has_caught_up(notes))
-    s.obstacle = awaited_raise(roster);
-  if (!notes.lost_files.empty())
-    s.obstacle = {errc::storage_missing, notes.lost_files};
-  s.obstacle = published(std::move(s.obstacle));
   add_roster(s, notes);
   const auto* own = find(roster, self);
   s.ready = !s.trails && !s.predecessor && own && own->status == standing::present

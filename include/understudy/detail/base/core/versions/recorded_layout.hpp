@@ -52,6 +52,8 @@ struct layout_vote {
   std::uint64_t digest = 0;     ///< 0: the member proposes no new record
   command_counts commands = {}; ///< a configuration stores them from `command_counts_since` on
 
+  [[nodiscard]] bool is_draft() const { return layout_draft::is_one(digest); }
+
   friend bool operator==(const layout_vote&, const layout_vote&) = default;
 
   template <class Archive> void serialize(Archive& archive) { archive(who, digest); }
