@@ -10,11 +10,17 @@
 #include <understudy/detail/engine/raft_core/core.hpp>
 #undef raft_core
 
+#include <understudy/detail/testing/simulator/capacity.hpp>
+
+#include <released/hints.hpp>
+// The core needs the hints.
 #include <released/core.hpp>
 
+#include <concepts>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <variant>
 
 namespace understudy {
@@ -26,6 +32,15 @@ class raft_core {
   either core_;
 
   decltype(auto) ask(auto question) const { return std::visit(question, core_); }
+
+  /// The released core writes the hints of protocol version 12, and its messages have that version.
+  void step(outbox& out, auto action) {
+    const auto before = out.letters.size();
+    std::visit(action, core_);
+    if (is_released())
+      for (auto& one : std::span{out.letters}.subspan(before))
+        one.what = testing::detail::as_received(one.what, protocol::version_12::number);
+  }
 
 public:
   using peer_messages = newest_core::peer_messages;
@@ -51,20 +66,25 @@ public:
 
   [[nodiscard]] bool is_released() const { return core_.index() == 1; }
 
-  void on(member_id from, auto& what, instant now, outbox& out) {
-    std::visit([&](auto& c) { c.on(from, what, now, out); }, core_);
+  template <class M> void on(member_id from, M& what, instant now, outbox& out) {
+    if (is_released()) {
+      what = testing::detail::as_received(what, protocol::version_12::number).template get<M>();
+      if constexpr (std::same_as<M, append_reply>)
+        protocol::version_12::pack(what);
+    }
+    step(out, [&](auto& c) { c.on(from, what, now, out); });
   }
 
   void on(auto& what, instant now, outbox& out) {
-    std::visit([&](auto& c) { c.on(what, now, out); }, core_);
+    step(out, [&](auto& c) { c.on(what, now, out); });
   }
 
   void wake(instant now, outbox& out) {
-    std::visit([&](auto& c) { c.wake(now, out); }, core_);
+    step(out, [&](auto& c) { c.wake(now, out); });
   }
 
   void settle(instant now, outbox& out) {
-    std::visit([&](auto& c) { c.settle(now, out); }, core_);
+    step(out, [&](auto& c) { c.settle(now, out); });
   }
 
   [[nodiscard]] const core_state& state() const {

@@ -23,9 +23,6 @@ using monitor_list = std::map<member_id, const released::monitor*>;
 
 class listed_monitor : public released::monitor {
 public:
-  using peer_messages = joined_list<released::monitor::peer_messages, later_peer_messages>;
-  using notices = joined_list<released::monitor::notices, later_notices>;
-
   listed_monitor(const part_context& context, monitor_list& list)
       : released::monitor{context.monitor, random_source{context.seed}} {
     list[context.self.id] = this;

@@ -5,6 +5,7 @@
 /// Makes messages, writes and requests take time by their size, so that repeated work has a price.
 
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/protocol/connection_options.hpp>
 #include <understudy/detail/cluster/protocol/message_codec.hpp>
 #include <understudy/detail/cluster/protocol/send_queue.hpp>
@@ -40,16 +41,23 @@ namespace understudy::testing::detail {
   return time_for(batch ? batch->entries.size() : 0, at.applies);
 }
 
+/// Returns `what` as its receiver decodes it from a connection of `version`.
+[[nodiscard]] inline peer_message as_received(const peer_message& what, std::uint32_t version) {
+  auto read = protocol::decode(protocol::encode(what, version), version);
+  UNDERSTUDY_ASSERT(read, "a peer of an older version decodes each message");
+  return std::move(*read);
+}
+
 /// One direction of a connection, with the send queue of a real connection.
 class narrow_link {
 public:
   /// Returns the time at which the last byte of a message leaves; none if the queue drops it.
-  [[nodiscard]] std::optional<instant> send(const peer_message& what, std::uint64_t per_second,
-                                            instant now) {
+  [[nodiscard]] std::optional<instant> send(const peer_message& what, std::uint32_t version,
+                                            std::uint64_t per_second, instant now) {
     for (; !starts_.empty() && starts_.front() <= now; starts_.pop_front())
       static_cast<void>(queue_.take(0));
     const auto before = queue_.bytes_waiting();
-    if (!queue_.push(protocol::encode(what)))
+    if (!queue_.push(protocol::encode(what, version)))
       return std::nullopt;
     starts_.push_back(std::max(free_at_, now));
     free_at_ = starts_.back() + time_for(queue_.bytes_waiting() - before, per_second);

@@ -579,7 +579,8 @@ private:
       host.get<replica>().use_clock(query_clock(id));
       if (!own.marks.empty())
         host.get<replica>().compare_replay(own.marks);
-      base::add(id, name_of(id), std::move(host), draw_pace(options_, random_));
+      base::add(id, name_of(id), std::move(host), draw_pace(options_, random_),
+                own.self.protocol_version);
     });
     introduce(own);
     for (const auto& p : base::parties())

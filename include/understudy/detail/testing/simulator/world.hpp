@@ -49,6 +49,7 @@ public:
     bool alive = true;
     bool paused = false;
     class pace pace = {};
+    std::uint32_t protocol = protocol_newest; ///< the newest version that its build knows
     std::variant<std::unique_ptr<Hosts>...> parts = {};
 
     /// Returns the host, or null if it is of another kind or has crashed.
@@ -85,11 +86,14 @@ public:
   [[nodiscard]] std::uint64_t overflows() const { return overflows_; }
 
   /// Adds a host and wakes it for the first time. It may take over the id of an ended process.
-  template <class Host> party& add(member_id id, std::string name, Host what, class pace speed) {
+  template <class Host>
+  party& add(member_id id, std::string name, Host what, class pace speed,
+             std::uint32_t protocol = protocol_newest) {
     auto p = std::make_unique<party>();
     p->id = id;
     p->name = std::move(name);
     p->pace = std::move(speed);
+    p->protocol = protocol;
     p->mailboxes.resize(Host::size);
     p->parts = std::make_unique<Host>(std::move(what));
     UNDERSTUDY_ASSERT(!find(id) || !find(id)->alive, "one process for each id");
@@ -316,7 +320,12 @@ private:
     if (const auto known = addresses_.find(what.to); known != addresses_.end())
       what.to = known->second;
     const auto* meant = find(what.to);
-    const auto leaves_at = departure(find(from), meant, what.what);
+    auto* sender = find(from);
+    const auto version
+        = sender && meant ? std::min(sender->protocol, meant->protocol) : protocol_newest;
+    if (version < protocol_newest)
+      what.what = detail::as_received(what.what, version);
+    const auto leaves_at = departure(sender, meant, what.what, version);
     if (!leaves_at) {
       ++overflows_;
       return;
@@ -328,12 +337,13 @@ private:
   }
 
   /// Queues a message on its link, which has the lower rate of the two parties.
-  std::optional<instant> departure(party* from, const party* to, const peer_message& what) {
+  std::optional<instant> departure(party* from, const party* to, const peer_message& what,
+                                   std::uint32_t version) {
     if (!from || !to)
       return now();
     const auto [low, high]
         = std::minmax(from->pace.per_second().link_bytes, to->pace.per_second().link_bytes);
-    return high == 0 ? now() : from->links[to->id].send(what, low > 0 ? low : high, now());
+    return high == 0 ? now() : from->links[to->id].send(what, version, low > 0 ? low : high, now());
   }
 
   void arm(party& p) {
