@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/engine/request_forwarder/client.hpp>
 
 #include <doctest/doctest.h>

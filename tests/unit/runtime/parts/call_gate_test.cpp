@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/parts/call_gate.hpp>
 
 #include <doctest/doctest.h>
