@@ -57,13 +57,11 @@ inline constexpr std::uint32_t structures_follow_since = 12;
 /// The first version in which voters with directories keep all other members pinned.
 inline constexpr std::uint32_t durable_seats_since = 12;
 
-/// The first version in which `settle::all_sessions` stands for a purge.
+/// The first version in which the entry `purge_history` has its effect.
 inline constexpr std::uint32_t purges_since = 12;
 /// The first version whose replies are canonical, so that different digests prove a fault. It also
 /// has the entries that compare states and restart the digests, and backups with marks.
 inline constexpr std::uint32_t proofs_since = 12;
-/// The first version in which the introduction of a node has its kinds of named actors.
-inline constexpr std::uint32_t introduced_kinds_since = 12;
 
 /// The first version in which a failure has its cause and its texts in fields.
 inline constexpr std::uint32_t reasons_since = 13;
