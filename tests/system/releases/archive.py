@@ -21,9 +21,9 @@ import requests
 from harness import NODECTL, PATIENCE, PROJECT, Node, connect, run
 
 ARCHIVES = PROJECT / 'tests/system/releases/archives'
-PROTOCOL = int(re.findall(
-    r'protocol_newest = (\d+)',
-    (PROJECT / 'include/understudy/detail/base/core/versions/protocol_version.hpp').read_text())[0])
+PROTOCOL, OLDEST_PROTOCOL = map(int, re.findall(
+    r'protocol_(?:newest|oldest) = (\d+)',
+    (PROJECT / 'include/understudy/detail/base/core/versions/protocol_version.hpp').read_text()))
 
 # The addresses in the stored rosters. No other test uses them.
 LINKS = {'a': '127.0.77.1:9377', 'b': '127.0.77.2:9377', 'c': '127.0.77.3:9377'}

@@ -13,6 +13,7 @@ from harness import Node, until
 
 DAY = 86400
 DELAY = 4  # seconds for a message that must outlast the recording, and that a test awaits
+ATTEMPTS_TIME = 8  # seconds in which a message fails in all its attempts
 
 
 class Values:
@@ -31,6 +32,23 @@ class Values:
 
     def check(self, step: Step, request: str | list[str], reply: Any = None, **rest: Any) -> None:
         self.checks.append(Check(step, request, reply, **rest))
+
+    def open_session(self, parameters: str = '') -> str:
+        return str(self.do(f'POST /sessions{parameters}').json()['session'])
+
+    def refused(self, request: str, body: Any, headers: dict[str, str], code: str,
+                **rest: Any) -> None:
+        """Stores a refusal with the application's code, which a retry must receive again."""
+        got = send(self.node, request, body, headers)
+        refusal = {key: got.json()[key] for key in ('error', 'detail', 'application_code')}
+        assert refusal['application_code'] == code, got.text
+        self.read(request, refusal, status=got.status_code, body=body, headers=headers, **rest)
+
+    def aside(self, actor: str, reason: str) -> str:
+        """Waits until a message of `actor` is set aside, and returns its id."""
+        message = str(self.node.until_shown(rf'(\d+) {actor} ', 'aside')[1])
+        self.read(['aside'], rf'\b{message} {actor} [^\n]*\n[^\n]*{reason}')
+        return message
 
     def read(self, request: str | list[str], reply: Any = None, **rest: Any) -> None:
         self.check('read', request, reply, **rest)
@@ -57,9 +75,6 @@ class Table(Values):
                 (4, self.rates), (5, self.owners), (5, self.job_options), (6, self.pauses)]:
             if version <= self.version:
                 part(name)
-
-    def open_session(self, parameters: str = '') -> str:
-        return str(self.do(f'POST /sessions{parameters}').json()['session'])
 
     def keys(self, name: str) -> None:
         values = {'text': 'red', 'empty': '', 'bytes': ''.join(map(chr, range(256))), '%FF%20': 'x'}
@@ -221,12 +236,18 @@ class Carts(Values):
                   r'{"items":{"milk":1,"tea":2}}.*timer +idle in 86\d{3}\.')
         self.check('use', add, {'reply': 1}, body=tea, headers=key)
         self.check('use', add, {'reply': 3}, body=tea)
+        self.do(f'POST /actors/cart/{name}-aside/add?delay={DAY}', tea)
+        delayed = self.node.expect(0, r'"delayed_messages":\[\{"id":"?(\d+)', 'actor',
+                                   '--json', 'cart', f'{name}-aside')[1]
+        self.node.expect(0, '', 'set-aside', delayed, '--reason', 'not yet')
+        self.check('use', ['revive', self.aside(f'cart/{name}-aside', 'not yet')], 'revived')
+        self.check('use', f'POST /actors/cart/{name}-aside/add', {'reply': 2}, body=tea)
         self.do(f'POST /actors/cart/{name}-late/add?delay={DELAY}', tea)
         self.check('await', f'POST /actors/cart/{name}-late/count', {'reply': 1}, body={})
 
 
 class Orders(Values):
-    """The values of examples/orders. The bank is unreachable for the card `late`."""
+    """The values of `old_orders`. The bank is unreachable for the card `late`."""
 
     def __init__(self, node: Node) -> None:
         super().__init__(node)
@@ -238,6 +259,15 @@ class Orders(Values):
 
     def await_status(self, order: str, phase: str) -> None:
         until(lambda: phase in self.do(f'POST /actors/order/{order}/get_status', {}).text)
+
+    def failures(self, name: str) -> None:
+        pay = f'POST /actors/order/{name}-failed/pay'
+        self.refused(pay, {'card': ''}, {'Idempotency-Key': '1'}, 'no_card')
+        self.refused('POST /call/place', {'id': f'{name}-large', 'article': name, 'count': 1001},
+                     numbered(self.open_session(), 1), 'too_many', only_from='directory')
+        self.do(f'{pay}?delay=0', {'card': 'broken'}, {'Idempotency-Key': '2'})
+        message = self.aside(f'order/{name}-failed', 'the card is broken')
+        self.check('use', ['erase-aside', message], 'erased')
 
     def write(self, name: str) -> None:
         self.node.expect(0, '"done":true', 'call', 'stock.add', f'key={name}', 'by=100')
@@ -259,7 +289,9 @@ class Orders(Values):
         key = self.node.expect(0, r'"key":"[^"]+"', 'actor', 'order', f'{name}-paying')[0]
         self.read(['actor', 'order', f'{name}-paying'], re.escape(key))
         self.status('await', f'{name}-paying', 'paid')
-        self.do(f'POST /actors/order/{name}-late/cancel?delay={DELAY}', {})
+        self.failures(name)
+        delay = DELAY + (ATTEMPTS_TIME if name == 'snapshot' else 0)
+        self.do(f'POST /actors/order/{name}-late/cancel?delay={delay}', {})
         self.status('await', f'{name}-late', 'canceled')
         self.check('use', f'POST /actors/order/{name}-reserved/cancel', {'reply': 'canceled'},
                    body={})
