@@ -1,5 +1,5 @@
 # The image with understudy-node and nodectl. Build it in the project's root:
-#   docker build --file examples/deploy/Dockerfile --tag understudy-node --tag understudy-node:0.11.0 .
+#   docker build --file examples/deploy/Dockerfile --tag understudy-node --tag understudy-node:0.12.0 .
 # forky is the first release of Debian with g++ 16.
 ARG RELEASE=forky
 

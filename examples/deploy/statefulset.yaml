@@ -78,7 +78,7 @@ spec:
             matchLabels: {app: store}
       containers:
         - name: node
-          image: understudy-node:0.11.0
+          image: understudy-node:0.12.0
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}

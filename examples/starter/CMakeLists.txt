@@ -3,7 +3,7 @@ cmake_minimum_required(VERSION 4.4)
 project(guest_carts LANGUAGES CXX)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # with the scan, g++ can fail on unusual paths
 
-find_package(understudy 0.11 REQUIRED COMPONENTS service)
+find_package(understudy 0.12 REQUIRED COMPONENTS service)
 
 add_executable(guest_service service.cpp)
 target_link_libraries(guest_service PRIVATE understudy::compiled_service)

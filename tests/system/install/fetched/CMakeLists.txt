@@ -5,7 +5,7 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # with the scan, g++ can fail on unusual pat
 set(UNDERSTUDY_URL "" CACHE STRING "The git URL of understudy")
 include(FetchContent)
 FetchContent_Declare(understudy GIT_REPOSITORY "${UNDERSTUDY_URL}"
-  GIT_TAG 962fc019dac8ef2d340ff86017f859d09a077203)
+  GIT_TAG a9fa3365b0589425c42fadf4ae9e14cd621671f0)
 FetchContent_MakeAvailable(understudy)
 
 add_executable(service main.cpp)
