@@ -241,7 +241,7 @@ class Carts(Values):
                                    '--json', 'cart', f'{name}-aside')[1]
         self.node.expect(0, '', 'set-aside', delayed, '--reason', 'not yet')
         self.check('use', ['revive', self.aside(f'cart/{name}-aside', 'not yet')], 'revived')
-        self.check('use', f'POST /actors/cart/{name}-aside/add', {'reply': 2}, body=tea)
+        self.check('use', ['actor', 'cart', f'{name}-aside'], f'delayed +{delayed} add .*tea')
         self.do(f'POST /actors/cart/{name}-late/add?delay={DELAY}', tea)
         self.check('await', f'POST /actors/cart/{name}-late/count', {'reply': 1}, body={})
 
