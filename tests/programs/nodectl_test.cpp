@@ -727,6 +727,11 @@ TEST_CASE_FIXTURE(fixture, "finish-update lets an operator or a script stop at a
     status["ready"] = true;
     status["update_steps"] = {"use-version 2"};
     status["members"][1]["report"] = {{"remarks", {remark}}};
+    for (auto& one : status["members"])
+      one["report"]["compared_at"] = 7;
+    const json compared{{"index", 7}};
+    nodes.answers["a:1 POST /admin/compare"]
+        = {.status = 200, .body = compared, .bytes = compared.dump()};
     nodes.answers["a:1 GET /admin/status"]
         = {.status = 200, .body = status, .bytes = status.dump()};
     nodes.asked.clear();
