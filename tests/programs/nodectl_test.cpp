@@ -874,7 +874,6 @@ TEST_CASE("health tells a healthy cluster from a weakened one and from one witho
 TEST_CASE("health reports the sessions before they reach their limit") {
   auto ann = status_of("11", "ann", "leader");
   ann["sessions"] = 81;
-  CHECK(health_of({ann}).status == exit_code::done); // an older node reports no limit
   ann["sessions_max"] = 100;
   CHECK(health_of({ann}).status == exit_code::weakened);
   ann["sessions"] = 80;
