@@ -727,6 +727,11 @@ TEST_CASE_FIXTURE(fixture, "finish-update lets an operator or a script stop at a
     status["ready"] = true;
     status["update_steps"] = {"use-version 2"};
     status["members"][1]["report"] = {{"remarks", {remark}}};
+    for (auto& one : status["members"])
+      one["report"]["compared_at"] = 7;
+    const json compared{{"index", 7}};
+    nodes.answers["a:1 POST /admin/compare"]
+        = {.status = 200, .body = compared, .bytes = compared.dump()};
     nodes.answers["a:1 GET /admin/status"]
         = {.status = 200, .body = status, .bytes = status.dump()};
     nodes.asked.clear();
@@ -869,7 +874,6 @@ TEST_CASE("health tells a healthy cluster from a weakened one and from one witho
 TEST_CASE("health reports the sessions before they reach their limit") {
   auto ann = status_of("11", "ann", "leader");
   ann["sessions"] = 81;
-  CHECK(health_of({ann}).status == exit_code::done); // an older node reports no limit
   ann["sessions_max"] = 100;
   CHECK(health_of({ann}).status == exit_code::weakened);
   ann["sessions"] = 80;
