@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include "support/own_sentences.hpp"
 #include "support/same_content.hpp"
 #include "support/zoned.hpp"
 #include "unit/cluster/protocol/support/samples.hpp"
@@ -373,6 +374,27 @@ TEST_CASE("no value is lost on a connection of either version") {
   for (const std::uint32_t version : {12U, 13U})
     for (const auto& m : all)
       CHECK(line_of(encode(decode(encode(m, version), version).value())) == line_of(encode(m)));
+}
+
+TEST_CASE("a failure travels with all its fields, and in version 12 as the text of 0.11.0") {
+  const auto sent = [](const failure& why, std::uint32_t version) {
+    const answers one{{{.id = {1}, .result = tl::unexpected{why}}}};
+    return decode(encode(one, version), version).value().get<answers>().batch.at(0).result.error();
+  };
+  for (const auto& text : test_support::own_sentences()) {
+    const failure why{errc::rejected, text, {2}, "sold_out", "shown"};
+    CHECK(sent(why, 12) == why);
+    CHECK(sent(why, 13) == why);
+    CHECK(sent(why, 13).public_text == "shown");
+    CHECK((sent({errc::rejected, text}, 13).cause == understudy::detail::cause::none));
+  }
+  const auto full = understudy::detail::caused_by(understudy::detail::cause::mailboxes_full,
+                                                  errc::rejected, "the mailboxes are full: bytes");
+  for (const std::uint32_t version : {12U, 13U}) {
+    CHECK((sent(full, version).cause == full.cause));
+    CHECK_FALSE(is_lack_of_space(sent({errc::rejected, full.detail}, version).cause));
+    CHECK(sent({errc::rejected, "check threw: secret"}, version).public_text.size() < 12);
+  }
 }
 
 TEST_CASE("the kinds of a node follow its service after a zero byte in version 12") {

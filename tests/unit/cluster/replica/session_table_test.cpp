@@ -166,7 +166,7 @@ TEST_CASE("settling a request that was not applied burns its number") {
 
 TEST_CASE("a refused number stays refused, for the same reason") {
   driver d;
-  d.table.follow(roster_of({1}, {.session_bytes_max = 8}), {});
+  d.table.follow(roster_of({1}, {.session_bytes_max = 20}), {});
   const auto refuse = [&](const command& c, std::string_view reason) {
     const auto what = d.table.decide(c);
     REQUIRE_FALSE(what.answer);
@@ -205,7 +205,9 @@ TEST_CASE("from protocol version 13 on, a stored refusal keeps all its fields") 
 
 TEST_CASE("releases that know no refusals read a refused number as used up, and keep the reason") {
   driver d;
-  d.table.follow(roster_of({1}), {});
+  auto roster = roster_of({1});
+  roster.protocol_version = 12;
+  d.table.follow(roster, {});
   const auto c = request({1}, 1);
   const auto what = d.table.decide(c);
   REQUIRE_FALSE(d.table.record_refusal(what, c, {}, {errc::rejected, "too few"}));

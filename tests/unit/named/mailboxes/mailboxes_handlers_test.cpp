@@ -94,6 +94,7 @@ TEST_CASE_FIXTURE(ticking, "a period counts as no further message of its handler
 TEST_CASE_FIXTURE(updated_office,
                   "before version 5, a delay without a body still cancels a timer") {
   use_version(4);
+  apply(mail::renew{{1}, lease}); // draws the salt
   apply(mail::letter{"a"});
   finish_first({{}, {{"t", text("tick"), 3s, 10s}}});
   CHECK(usage().delayed == 0);

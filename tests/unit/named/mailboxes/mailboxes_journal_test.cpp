@@ -367,20 +367,20 @@ TEST_CASE_FIXTURE(timing, "only an equal periodic timer keeps its rhythm") {
   change(periodic);
   CHECK(left() == 6s);
   SUBCASE("not one with another message") {
-    change({{"t", text("tock"), 10s}, periodic[1]});
+    change({{"t", text("tock"), 10s, 10s}});
   }
   SUBCASE("not one with another period") {
     change({{"t", text("tick"), 10s, 11s}});
   }
   SUBCASE("not one that was canceled") {
-    change({{"t"}, periodic[0], periodic[1]});
+    change({{"t"}, periodic[0]});
   }
   CHECK(left() == 10s);
 }
 
 TEST_CASE_FIXTURE(timing, "a timer that begins a new rhythm counts once towards letters_max") {
   apply(mail::set_limits{{.letters_max = 1}});
-  change({{"t"}, periodic[0], periodic[1]});
+  change({{"t"}, periodic[0]});
   CHECK(left() == 10s);
 }
 

@@ -61,7 +61,7 @@ struct loaded : host_bench {
     std::set<std::string> found;
     mail::take next{later.apply(mail::join{{99}, 1h})};
     for (bool has_more = true; has_more;) {
-      const auto got = later.machine.query(next);
+      const auto got = structure_support::work_in(later.machine, next);
       for (const auto& one : got.first)
         if (one.is_suspect)
           found.insert(one.of.name);

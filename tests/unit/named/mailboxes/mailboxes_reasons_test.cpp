@@ -112,9 +112,10 @@ TEST_CASE_FIXTURE(office, "the census of the kinds arrives in its field, or in i
 TEST_CASE_FIXTURE(office, "the commands of version 7 have their recorded bytes and effects") {
   request("k");
   const auto refusal = mail::refusal_of(attempt_of("cart/1"), sold_out);
-  CHECK(digest_of(encode_command<mailboxes>(mail::finish_submitting{{{{refusal}}}}).view()) == 1U);
+  CHECK(digest_of(encode_command<mailboxes>(mail::finish_submitting{{{{refusal}}}}).view())
+        == 18124386425322464504U);
   finish_with(refusal);
-  CHECK(digest_of(wire::encode(machine).view()) == 2U);
+  CHECK(digest_of(wire::encode(machine).view()) == 10216643794835721897U);
 }
 
 } // namespace mailboxes_reasons_test

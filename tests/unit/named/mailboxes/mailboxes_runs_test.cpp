@@ -148,9 +148,9 @@ private:
     auto result = what;
     auto* written = std::get_if<command>(&result);
     auto& body = written ? written->body : std::get<query>(result).body;
-    std::string text{body.text()};
-    ++text.front();
-    body = bytes{text};
+    auto parts = wire::split_request(body.view()).value();
+    ++parts.tag;
+    body = wire::join_request(parts);
     return result;
   }
 

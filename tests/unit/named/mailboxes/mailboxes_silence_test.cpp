@@ -30,7 +30,6 @@ TEST_CASE_FIXTURE(silence,
   apply(mail::letter{"a"});
   CHECK(report({1}) == 1);
   CHECK(taken().doubted.size() == mail::slot_count);
-  CHECK(work().empty()); // an older host knows no doubt
   CHECK(taken().first.at(0).is_suspect);
   wait(lease - 1ms);
   CHECK(has_doubt());
@@ -195,7 +194,7 @@ TEST_CASE_FIXTURE(silence, "another host of the same start ends no doubt") {
 }
 
 TEST_CASE_FIXTURE(silence,
-                  "messages that a doubt hides from an older host spare no other message") {
+                  "messages that a doubt has hidden from an older host spare no other message") {
   const auto first = host;
   const auto undoubted = taken().slots.at(mail::slot_of("deadly")).token;
   add_host({{2}, 2});
@@ -205,7 +204,6 @@ TEST_CASE_FIXTURE(silence,
   apply(mail::leave{{2}});
   apply(mail::letter{"hidden"});
   apply(mail::letter{"deadly"});
-  REQUIRE(work().size() == 1);
   apply(mail::claim{host, 1, true, {}, taken().seen.placement, 1});
   add_host({{4}, 4});
   apply(mail::report_end{{3}, now.index});

@@ -206,7 +206,8 @@ inline std::vector<peer_message> of_version_5() {
                              .commits = 6,
                              .commit_seconds = 0.5,
                              .decisions = {{interval{4}, "d"}},
-                             .forecast = reported_forecast{{member_id{3}}, true}};
+                             .forecast = reported_forecast{{member_id{3}}, true},
+                             .public_problem = "has a problem: see nodectl status"};
   return {survey_request{{1}, {2}},
           survey_reply{{1}, std::make_shared<const member_report>(report)}};
 }

@@ -177,13 +177,12 @@ private:
   }
 
   /// The repetition of an inner request adds no message, unless the target has refused the first.
-  /// From version 6 on, the journal can keep that refusal too.
+  /// The journal can keep that refusal too.
   void accept_inner(const mail::letter& what, const test_message& message) {
     const auto known = served_.find(message.number);
     require(known == served_.end() || known->second,
             "A19: a request is accepted after its handler has committed a refusal");
-    if (known == served_.end() && !open_.contains(message.id())
-        && (real_.format() < 6 || awaits_request(message.number)))
+    if (known == served_.end() && !open_.contains(message.id()) && awaits_request(message.number))
       accept(what);
   }
 
@@ -198,8 +197,15 @@ private:
     }
   }
 
-  void follow(const mail::send_inner& what, const mail::send::reply& reply) {
-    follow(what.keyed.batch, reply);
+  /// A paused name accepts the request of a handler, although that handler gets `overloaded`.
+  void follow(const mail::send_journaled& what, mail::send::reply reply) {
+    const auto& batch = what.inner.keyed.batch;
+    std::erase_if(reply.refused, [&](const mail::answer& one) {
+      const auto item = std::ranges::find(batch.items, one.request, &mail::send::item::request);
+      return one.error == errc::overloaded
+             && test_message::in(item->what.body.data).sender == test_message::inner;
+    });
+    follow(batch, reply);
     require(is_complete(), "A19: a repeated attempt has repeated its request");
   }
 

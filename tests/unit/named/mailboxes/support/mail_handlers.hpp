@@ -189,7 +189,8 @@ private:
     self->awaited = to;
     const auto take = [this, what](const expected<bytes>& got, test_actor& asking) {
       asking.awaited.clear();
-      if (!got && got.error().code == errc::outcome_unknown)
+      if (!got
+          && (got.error().code == errc::outcome_unknown || got.error().code == errc::overloaded))
         return fail_attempt(asking);
       require(got || got.error().code != errc::sequence_reused, "A19",
               "a request gets a wrong key");
