@@ -367,7 +367,7 @@ template <class Result, class R, class Use>
   if (version == any_fields && newest < parts.version)
     return unknown_fields(what, parts.version);
   if (!read)
-    return tl::unexpected<failure>{std::move(read.error())};
+    return tl::unexpected{published(std::move(read.error()))};
   return use(std::as_const(asked));
 }
 

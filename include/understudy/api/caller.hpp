@@ -191,9 +191,10 @@ private:
       return decode_reply_as<typename Q::reply>(encoded).and_then(
           [&](typename Q::reply&& state) -> expected<void> {
             if (detail::has_next_page(state))
-              return fail(errc::too_large,
-                          "the reply is only the first page of the state: follow a query that "
-                          "returns all items, such as list_all of a map or of counters");
+              return fail_publicly(
+                  errc::too_large,
+                  "the reply is only the first page of the state: follow a query that "
+                  "returns all items, such as list_all of a map or of counters");
             pass(by, std::move(state));
             return {};
           });

@@ -77,8 +77,8 @@ struct lock_news {
       ended.set(state.why().code == errc::none ? expected<void>{} : tl::unexpected{state.why()});
     if (state.state() == contender::phase::ended)
       released.set(state.may_have_lease()
-                       ? fail(errc::outcome_unknown,
-                              state.with_last_failure("the release was not confirmed"))
+                       ? fail_publicly(errc::outcome_unknown,
+                                       state.with_last_failure("the release was not confirmed"))
                        : verdict);
   }
 

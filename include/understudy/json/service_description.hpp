@@ -50,8 +50,9 @@ struct request_row {
 template <class C> [[nodiscard]] command_parts open_command(const bytes& encoded) {
   command_parts found;
   if (const auto request = wire::split_request(encoded.view()))
-    if (const auto what = wire::decode<C>(request->body))
-      add_parts(found, *what);
+    if (C what{}; wire::decode_in(request->version, request->body, "command", what, nullptr,
+                                  request->protocol))
+      add_parts(found, what);
   return found;
 }
 

@@ -161,7 +161,7 @@ template <class... Kinds> struct understudy::detail::kind_hosting<true, Kinds...
     const auto got = on.query(read_layouts{}, {consistency::local}).get();
     return structures::detail::derived_version(
         {{std::string{Kinds::kind_name}, outline_of_kind<Kinds>}...},
-        got ? got->recorded : structures::mail::layouts_by_kind{});
+        got.value_or(read_layouts::reply{}));
   }
 
   template <class M, class... Shared>

@@ -329,7 +329,7 @@ private:
   }
 
   [[nodiscard]] failure timed_out(std::string text) const {
-    return {errc::timed_out, with_last_failure(std::move(text))};
+    return public_failure(errc::timed_out, with_last_failure(std::move(text)));
   }
 
   holder_id holder_;

@@ -19,6 +19,7 @@
 //   hosted    has those kinds with separate versions, as `run_actors` had in release 0.11.0
 //   retired   is `vouchers` without the newer kind
 //   older     is `retired` without the message of version 2
+//   stricter  is `vouchers` with a changed rule of the older kind in version 3
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
@@ -211,6 +212,10 @@ template <class... Messages> struct voucher {
 using first_voucher = voucher<>;
 using counted_voucher = voucher<count_uses>;
 
+struct strict_voucher : counted_voucher {
+  static constexpr std::uint32_t machine_version = 3;
+};
+
 struct gift {
   static constexpr std::string_view kind_name = "gift";
   static constexpr std::uint32_t since = 3;
@@ -220,10 +225,10 @@ struct gift {
   int uses = 0;
 };
 
-UNDERSTUDY_MESSAGES_OF(ticket_messages, first_voucher, counted_voucher, gift, login, v1::shop,
-                       v2::shop, v3::shop, v4::shop, v5::shop, separate::shop, common::shop,
-                       v1::seat, v2::seat, v3::seat, separate::seat, common::seat, v1::coupon,
-                       swapped::coupon)
+UNDERSTUDY_MESSAGES_OF(ticket_messages, first_voucher, counted_voucher, strict_voucher, gift, login,
+                       v1::shop, v2::shop, v3::shop, v4::shop, v5::shop, separate::shop,
+                       common::shop, v1::seat, v2::seat, v3::seat, separate::seat, common::seat,
+                       v1::coupon, swapped::coupon)
 
 template <class Shop, class... Kinds> int run(int argc, char** argv) {
   return us::run_actors<Shop, Kinds...>(
@@ -269,6 +274,7 @@ int main(int argc, char** argv) {
       {"vouchers", run_kinds<counted_voucher, gift>},
       {"hosted", host_vouchers},
       {"retired", run_kinds<counted_voucher>},
+      {"stricter", run_kinds<strict_voucher, gift>},
       {"older", run_kinds<first_voucher>},
       {"logins", run_kinds<login>},
       {"seats", run_kinds<v1::seat>},

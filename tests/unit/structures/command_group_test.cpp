@@ -51,12 +51,16 @@ bytes add(int by) {
   return submission_of<cash>(till::add{by}).value();
 }
 
+mail::take_guarded take_of(structures::fencing_token host) {
+  return {{mail::take{host}}};
+}
+
 struct two_results {
   two_results() {
     const auto host = apply(mail::join{{1}, 1h});
     apply(mail::letter{"k/a"});
     apply(mail::letter{"k/b"});
-    for (const auto& one : port.get().member<boxes>().query(mail::take{host}).first)
+    for (const auto& one : port.get().member<boxes>().query(take_of(host), {}).first)
       batch.results.push_back({{{one.of}}});
   }
 
@@ -135,7 +139,7 @@ TEST_CASE("a rescue sets aside the follower whose command throws, and not its pr
   apply(mail::join{{1}, 1h});
   const auto first = apply(mail::letter{"k/a"});
   const auto follower = apply(mail::letter{"k/a"});
-  auto of = all.query(mail::take{apply(mail::join{{1}, 1h})}).first.at(0).of;
+  auto of = all.query(take_of(apply(mail::join{{1}, 1h})), {}).first.at(0).of;
   mail::finish_submitting run{{{{{of}}}}};
   of.turn = {follower.value};
   run.results.push_back({{{of}, {}, {}, add(13)}});

@@ -97,7 +97,8 @@ private:
 /// leader, and a failure only prints a line.
 [[nodiscard]] inline std::vector<json_tree> pauses_in(const nlohmann::json& status, options told,
                                                       admin_client& nodes, std::ostream& err) {
-  if (const auto count = part_in(status, "pauses"); !count.is_number() || count == 0)
+  const auto count = part_in(status, "pause_count"); // release 0.11.0 has only a remark
+  if (count.is_number() ? count == 0 : part_in(status, "remarks").empty())
     return {};
   told.keys.is_local = true;
   told.timeout = std::min(told.timeout, 2.0);

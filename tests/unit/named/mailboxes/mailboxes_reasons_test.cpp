@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Tests the reasons that version 7 of `mailboxes` stores, beside the hosts and callers of 0.11.0.
+#include <understudy/detail/named/mailboxes/history.hpp>
+#include <understudy/json/service_description.hpp>
+
 #include <doctest/doctest.h>
 
 #include "support/own_sentences.hpp"
@@ -95,6 +98,13 @@ TEST_CASE("a result with a reason waits for protocol version 13") {
       = encode_command<mailboxes>(mail::finish_submitting{{{{mail::refusal_of({}, sold_out)}}}});
   CHECK(since_in<mailboxes>(command, 12) > version_of<mailboxes>);
   CHECK(since_in<mailboxes>(command, 13) == 1);
+}
+
+TEST_CASE("the history shows a refusal with its code") {
+  const auto parts = understudy::detail::open_command<mail::finish_submitting>(
+      encode_command<mailboxes>(mail::finish_submitting{{{{mail::refusal_of({}, sold_out)}}}}));
+  REQUIRE(parts.size() == 1);
+  CHECK(parts[0].body.text() == "[code sold_out] none left");
 }
 
 TEST_CASE_FIXTURE(office, "the census of the kinds arrives in its field, or in its old row") {

@@ -180,7 +180,7 @@ inline void unpack(survey_reply& m) {
     else
       r.decisions.push_back({one.age, old_texts::public_decision(one.text)});
   }
-  r.public_problem = r.problem.empty() ? "" : "has a problem: see nodectl status";
+  r.public_problem = old_texts::public_problem(r.problem);
   r.is_only_slow = old_texts::is_only_slow(r.problem);
   r.differs = std::ranges::any_of(r.remarks, old_texts::is_difference);
   m.report = std::make_shared<const member_report>(std::move(r));

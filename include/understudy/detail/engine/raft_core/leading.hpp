@@ -493,8 +493,9 @@ private:
     const auto can_take_over
         = [&](const peer_progress& peer) { return can_lead_soon(*state.newest().content, peer); };
     if (std::ranges::any_of(report(state, now), can_take_over))
-      return {errc::busy, "the leader's state machine has stopped; another voter is to lead",
-              state.self};
+      return public_failure(errc::busy,
+                            "the leader's state machine has stopped; another voter is to lead",
+                            state.self);
     return state.why_stopped;
   }
 

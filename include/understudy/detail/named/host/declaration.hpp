@@ -22,7 +22,7 @@ public:
   void step(instant now) {
     if (in_.taken == log_index{} || in_.terms.types.empty() || !calls_.is_free(now))
       return;
-    if (version_ != in_.version)
+    if (version_ != in_.version || format_ != in_.format)
       begin();
     if (now >= declares_at_)
       declare(now);
@@ -40,12 +40,15 @@ private:
 
   void begin() {
     version_ = in_.version;
+    format_ = in_.format;
     phase_ = phase::first;
     declares_at_ = instant::min();
     own_ = {in_.token, version_, {}, in_.terms.types.front().types.overrides};
     for (const auto& one : in_.terms.types)
       if (one.since <= version_) {
         own_.kinds[one.name] = one.types.record_in(version_);
+        if (format_ >= 7 && one.own <= version_)
+          own_.own_versions[one.name] = one.own;
         if (one.has_fixed_initial())
           own_.kinds[one.initial_row()] = one.initial_in(version_);
       }
@@ -124,6 +127,7 @@ private:
   host_context& in_;
   mail::channel calls_{in_.calls};
   std::uint32_t version_ = 0; ///< of `own_`
+  std::uint32_t format_ = 0;
   mail::declare_layouts own_;
   phase phase_ = phase::first;
   instant declares_at_ = instant::max();

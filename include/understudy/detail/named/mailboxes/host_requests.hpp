@@ -5,6 +5,7 @@
 /// Defines the requests of hosts that later versions of `mailboxes` have added.
 
 #include <understudy/core/machine_version.hpp>
+#include <understudy/detail/base/core/errors/old_texts.hpp>
 #include <understudy/detail/base/core/members/member_silent.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/base/core/text/hex.hpp>
@@ -242,7 +243,7 @@ struct retry_terms {
 [[nodiscard]] inline result refusal_of(attempt of, const failure& why) {
   return {.of = std::move(of),
           .how = ending::refused,
-          .reply = bytes{why.detail},
+          .reply = bytes{understudy::detail::old_texts::write(why)},
           .reason = wire::encode_reason(with_cut_texts(why))};
 }
 

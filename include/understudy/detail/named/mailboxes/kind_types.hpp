@@ -38,12 +38,14 @@ struct kind_types {
         messages{of.messages} {
     if (const auto marks = types.marks(); !marks.empty())
       known = std::max(known, marks.rbegin()->first);
+    own = known;
   }
 
   std::string name;
   wire::detail::build_types types;
   std::uint32_t since;
-  std::uint32_t known; ///< the version of this kind, or of its host
+  std::uint32_t known;   ///< the version of this kind, or of its host
+  std::uint32_t own = 1; ///< the version of this kind
   std::size_t messages;
   initial_encoder initial = nullptr; ///< only a host has it
   bytes first_initial = {};          ///< at the start of the host

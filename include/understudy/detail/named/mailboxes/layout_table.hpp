@@ -14,6 +14,7 @@
 #include <understudy/detail/named/mailboxes/old/replies.hpp>
 #include <understudy/structures/lease.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -24,6 +25,8 @@ namespace understudy::structures {
 namespace mail {
 
 using layouts_by_kind = std::map<std::string, understudy::detail::recorded_layout>;
+/// Has the highest mark, `since` or `machine_version` of each kind itself.
+using versions_by_kind = std::map<std::string, std::uint32_t>;
 
 struct read_layouts {
   static constexpr structure_version since{4};
@@ -31,11 +34,12 @@ struct read_layouts {
     layouts_by_kind recorded = {};
     bool can_record = false; ///< version 4 is in use
     detail::kind_census census = {};
+    versions_by_kind own_versions = {};
 
     friend bool operator==(const reply&, const reply&) = default;
     template <class Archive> void serialize(Archive& archive) {
       archive(recorded, can_record);
-      understudy::detail::added_in_protocol<13>(archive, census);
+      understudy::detail::added_in_protocol<13>(archive, census, own_versions);
       if constexpr (Archive::is_loading::value)
         detail::old_replies::take_census_row(*this);
     }
@@ -51,8 +55,10 @@ struct declare_layouts {
   std::uint32_t version = 1;
   layouts_by_kind kinds = {};
   bool replaces = false; ///< the layouts extend the records, or an operator accepts them
+  versions_by_kind own_versions = {}; ///< from version 7 on, and only up to `version`
   template <class Archive> void serialize(Archive& archive) {
     archive(host, version, kinds, replaces);
+    understudy::detail::added_in_protocol<13>(archive, own_versions);
   }
 };
 
@@ -65,6 +71,7 @@ public:
   static constexpr std::size_t kinds_max = 1'000; ///< further kinds are not recorded
 
   [[nodiscard]] const mail::layouts_by_kind& recorded() const { return recorded_; }
+  [[nodiscard]] const mail::versions_by_kind& own_versions() const { return own_versions_; }
 
   [[nodiscard]] static bool is_provisional(const understudy::detail::recorded_layout& one) {
     return one.digest == 0;
@@ -96,6 +103,12 @@ public:
     return is_settled;
   }
 
+  void raise_own_versions(const mail::versions_by_kind& declared) {
+    for (const auto& [kind, version] : declared)
+      if (recorded_.contains(kind))
+        own_versions_[kind] = std::max(own_versions_[kind], version);
+  }
+
   /// Calls `visit(kind, digest)` for the votes of `version`, and returns the number of their hosts.
   template <class Visit> std::size_t visit_votes(std::uint32_t version, Visit visit) const {
     std::size_t hosts = 0;
@@ -110,7 +123,10 @@ public:
 
   void forget(holder_id host) { votes_.erase(host); }
 
-  template <class Archive> void serialize(Archive& archive) { archive(recorded_, votes_); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(recorded_, votes_);
+    understudy::detail::added_in_protocol<13>(archive, own_versions_);
+  }
 
 private:
   struct vote {
@@ -133,6 +149,7 @@ private:
 
   mail::layouts_by_kind recorded_;
   std::map<holder_id, vote> votes_;
+  mail::versions_by_kind own_versions_;
 };
 
 } // namespace detail

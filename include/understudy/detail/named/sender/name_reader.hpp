@@ -167,10 +167,10 @@ private:
       end(number, name_reply{{}, one.tag, *one.read_through});
   }
 
-  void end_in_doubt(ticket number, const failure& why) {
-    end(number,
-        fail(why.code,
-             why.detail + ", so it cannot tell whether the reply has changed: ask another node"));
+  void end_in_doubt(ticket number, failure why) {
+    understudy::detail::append_public(
+        why, ", so it cannot tell whether the reply has changed: ask another node");
+    end(number, tl::unexpected{std::move(why)});
   }
 
   void end(ticket number, expected<name_reply> how) {

@@ -25,7 +25,7 @@ namespace understudy::web {
        "plan_settled:boolean zone:string leader_zone:string unmet_wishes:[string] "
        "update_steps:[string] zones:ZoneSurvival members:[Member] source:string "
        "sessions:integer open_calls:integer retries:integer disk_full:boolean "
-       "remarks:[string] pauses:integer deferred_trials:integer "
+       "remarks:[string] pause_count:integer deferred_trials:integer "
        "service_version:integer slots:integer sessions_max:integer"},
       {"Member", "id:string name:string address:string zone:string rank:integer role:string "
                  "present:boolean pinned:boolean stopping:boolean protocol_version:integer "

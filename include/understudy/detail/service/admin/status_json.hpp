@@ -122,7 +122,7 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"unmet_wishes", s.unmet_wishes},
       {"update_steps", s.update_steps},
       {"remarks", s.remarks},
-      {"pauses", detail::used_by_mailboxes(s, "pauses")},
+      {"pause_count", detail::used_by_mailboxes(s, "pauses")},
       {"deferred_trials", detail::used_by_mailboxes(s, "deferred_trials")},
       {"service_version", s.service_version},
       {"slots", s.named_slots},

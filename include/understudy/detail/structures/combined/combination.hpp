@@ -69,7 +69,8 @@ template <class M> struct combination {
     if (number == wire::adopted_member)
       return fail_publicly(errc::undecodable,
                            "the request names no member of the combined machine");
-    return fail(code, "this build has no member with the number " + std::to_string(number));
+    return fail_publicly(code,
+                         "this build has no member with the number " + std::to_string(number));
   }
 
   template <class Tag, class R> [[nodiscard]] static bytes encode(const addressed<Tag, R>& what) {
@@ -314,7 +315,7 @@ private:
           try {
             const auto reply = run.machine.template member<Tag>().apply_carrier(what, run.at, each);
             run.carried->verdicts = wire::encode(reply.verdicts);
-            return wire::encode(reply);
+            return wire::encode_layered(reply);
           } catch (const refusal& refused) {
             return tl::unexpected{refused.why()};
           }

@@ -94,7 +94,14 @@ inline constexpr std::string_view code_end = "] ";
          + why.detail;
 }
 
-/// Reverses `write`. A text without a form is public only with a code that describes the request.
+/// The texts of these errors describe only the caller's request or session.
+inline constexpr errc public_codes[]{
+    errc::rejected,          errc::too_large,       errc::version_not_in_use, errc::overloaded,
+    errc::too_many_sessions, errc::session_unknown, errc::history_lost,       errc::timed_out,
+    errc::no_leader,         errc::not_applied,     errc::already_answered,   errc::sequence_reused,
+    errc::reply_too_large};
+
+/// Reverses `write`. A text without a form is public only with one of `public_codes`.
 [[nodiscard]] inline failure read(errc code, std::string_view text) {
   failure why{code, std::string{text}};
   if (const auto end = text.find(code_end); code == errc::rejected && text.starts_with(code_start)
@@ -117,7 +124,7 @@ inline constexpr std::string_view code_end = "] ";
         = "message " + std::to_string(number) + " is set aside until an operator revives it";
   else if (code == errc::overloaded && fits(text, "* is paused*", number))
     why.public_text = "the actor is paused";
-  else if (code == errc::rejected || code == errc::too_large || code == errc::version_not_in_use)
+  else if (std::ranges::contains(public_codes, code))
     why.public_text = text;
   return why;
 }
@@ -153,6 +160,16 @@ inline constexpr std::string_view code_end = "] ";
   std::uint64_t time = 0;
   return fits(problem, "its disk is slow: a sync has taken # ms", time)
          || fits(problem, "its disk hangs: a sync has taken # ms", time);
+}
+
+/// Returns the text of a member's problem that any caller may read.
+[[nodiscard]] inline std::string public_problem(const std::string& problem) {
+  std::uint64_t unused = 0;
+  for (const auto* whole : {"", "stopping", "catching up", "catching up: *", "knows no leader*",
+                            "cannot reach the leader*", "its disk is full"})
+    if (fits(problem, whole, unused))
+      return problem;
+  return is_only_slow(problem) ? problem : "has a problem: see nodectl status";
 }
 
 /// Returns true for the remark of a member that differs from another one.

@@ -175,6 +175,9 @@ public:
     case errc::version_unsupported:
       if (accepted_) // a member never gets these replies
         return std::nullopt;
+      if (reply.code == errc::not_admitted) // the reason can be the text of an exception
+        return failure{
+            reply.code, reply.detail, reply.leader, {}, "the admission policy refuses it"};
       return failure{reply.code, reply.detail, reply.leader};
     case errc::not_leader:
       if (leader_ == from)

@@ -73,8 +73,9 @@ first_roster(std::vector<const founding_report*> founders, const monitor_inputs&
                       ? admission_ruling{}
                       : rule_on(founder->self, next, options.admission);
     if (ruling.verdict == admission_verdict::refuse)
-      return fail(errc::not_admitted,
-                  "the admission policy refuses " + founder->self.name + ": " + ruling.reason);
+      return tl::unexpected{detail::partly_public(
+          errc::not_admitted, "the admission policy refuses " + founder->self.name,
+          ": " + ruling.reason)};
     next.members.push_back(founder->self);
     auto& added = next.members.back();
     added.entered = log_index{next.members.size()};

@@ -221,14 +221,19 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const mail::declare_layouts& c, const appl
     return true;
   }
   const auto host = all_.slots.host_with(c.host);
-  return host && c.version == all_.version
-         && all_.layouts.declare(host, c, all_.slots.hosts().size());
+  if (!host || c.version != all_.version)
+    return false;
+  const bool is_settled = all_.layouts.declare(host, c, all_.slots.hosts().size());
+  if (all_.format >= 7)
+    all_.layouts.raise_own_versions(c.own_versions);
+  return is_settled;
 }
 
 UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layouts&) const {
   mail::read_layouts::reply found{all_.layouts.recorded(), all_.format >= 4};
   if (!found.can_record || all_.is_new())
     return found;
+  found.own_versions = all_.layouts.own_versions();
   auto& census = found.census = {all_.version};
   for (auto next = all_.states.begin();
        next != all_.states.end() && census.kinds.size() < detail::layout_table::kinds_max;) {
