@@ -38,7 +38,7 @@ struct transfer {
 
   void handle(const start& what, const structures::named<transfer>& me) {
     if (const auto taken = me.request<account>(what.from, account::withdraw{what.cents}); !taken)
-      understudy::refuse(taken.error().detail);
+      understudy::refuse(taken.error().public_text);
     me.send<account>(what.to, account::deposit{what.cents});
   }
 };
