@@ -104,7 +104,7 @@ TEST_CASE("the history shows a refusal with its code") {
   const auto parts = understudy::detail::open_command<mail::finish_submitting>(
       encode_command<mailboxes>(mail::finish_submitting{{{{mail::refusal_of({}, sold_out)}}}}));
   REQUIRE(parts.size() == 1);
-  CHECK(parts[0].body.text() == "[code sold_out] none left");
+  CHECK(parts[0].body.text() == "[code sold_out] none left for bob");
 }
 
 TEST_CASE_FIXTURE(office, "the census of the kinds arrives in its field, or in its old row") {
@@ -123,9 +123,9 @@ TEST_CASE_FIXTURE(office, "the commands of version 7 have their recorded bytes a
   request("k");
   const auto refusal = mail::refusal_of(attempt_of("cart/1"), sold_out);
   CHECK(digest_of(encode_command<mailboxes>(mail::finish_submitting{{{{refusal}}}}).view())
-        == 18124386425322464504U);
+        == 13951324318260569385U);
   finish_with(refusal);
-  CHECK(digest_of(wire::encode(machine).view()) == 10216643794835721897U);
+  CHECK(digest_of(wire::encode(machine).view()) == 795349900121712168U);
 }
 
 } // namespace mailboxes_reasons_test

@@ -139,10 +139,10 @@ inline std::vector<peer_message> of_the_others() {
                          {{18}, open_session{}, {}},
                          {{19}, close_session{{3}}, {}},
                          {{20}, settle{{3}, {9}}, {}}}},
-      answers{
-          .batch
-          = {{.id = {16}, .result = reply{bytes{"done"}, {51}, 2, interval{4}}},
-             {.id = {17}, .result = fail(errc::overloaded, "later"), .retry_after = interval{7}}}},
+      answers{.batch = {{.id = {16}, .result = reply{bytes{"done"}, {51}, 2, interval{4}}},
+                        {.id = {17},
+                         .result = fail_publicly(errc::overloaded, "later"),
+                         .retry_after = interval{7}}}},
   };
 }
 
