@@ -4,13 +4,15 @@
 //
 // Each measurement gets a new cluster of three durable nodes in this process, and 2,000 or 20,000
 // items. 32 callers share them, whereas nodectl gets all of them at once. The table has the cost of
-// an item as a multiple of a plain command on a node, for both sizes.
+// an item as a multiple of a plain command on a node, for both sizes. The feature
+// `refusals` has a table of its own.
 
 #include <understudy/coordination/lock_client.hpp>
 #include <understudy/coordination/queue_client.hpp>
 
 #include "support/feature_service.hpp"
 #include "support/feature_table.hpp"
+#include "support/refusal_table.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -260,5 +262,8 @@ using measurement = std::function<item_cost(shop_cluster&, std::size_t items)>;
 } // namespace features_bench
 
 int main(int argc, char** argv) {
-  return features_bench::run(argc > 1 ? argv[1] : "") ? 0 : 1;
+  const std::string wanted = argc > 1 ? argv[1] : "";
+  if (wanted.empty() || wanted == "refusals")
+    benchmarks::print_refusal_table();
+  return wanted == "refusals" || features_bench::run(wanted) ? 0 : 1;
 }

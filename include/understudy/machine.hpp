@@ -36,7 +36,7 @@
 /// - `apply` depends only on the state, the command and `applied_at`. It must not depend on a
 ///   clock, a random source, an address or the order of an unordered container. Two state machines
 ///   that have applied the same prefix of the log are equal.
-/// - `apply` refuses a command with `refuse("reason")`, before it changes anything: see
+/// - `apply` refuses a command with `refuse("reason")`, which undoes its changes: see
 ///   core/refusal.hpp. Any other exception stops the state machine on every node, before that
 ///   command, until a build that can apply it is started.
 /// - `serialize` covers all state that `apply` and `query` read. The node loads a snapshot into a
@@ -560,7 +560,7 @@ template <state_machine M> [[nodiscard]] std::string command_name(const bytes& e
 }
 
 /// Applies an encoded command and returns its encoded reply, or `rejected` if the state machine
-/// refuses it. Other exceptions propagate. An undecodable command leaves the state unchanged.
+/// refuses it. Other exceptions propagate. Unlike a node, it does not undo a refused command.
 /// Sessions store the reply, so it has only the fields of `version`, which the cluster uses.
 template <single_machine M>
 [[nodiscard]] expected<bytes> apply_command(M& machine, const bytes& encoded, const applied_at& at,

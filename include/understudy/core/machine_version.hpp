@@ -155,6 +155,10 @@ template <class M>
 /// Stands for the fields of all versions that a build's types have.
 inline constexpr std::uint32_t any_fields = UINT32_MAX;
 
+/// The newest fields that the transaction of this thread may give to a member. `letter_to` needs
+/// it, because it encodes a message before the transaction sees it.
+inline thread_local std::uint32_t fields_of_transaction = any_fields;
+
 /// The newest version that a `since` may name in `M`. Without a `machine_version`, only the
 /// service knows that, and checks it.
 template <class M>

@@ -6,17 +6,19 @@
 ///
 /// \code
 ///   int apply(const withdraw& c) {
-///     if (accounts[c.account] < c.cents)
+///     const int left = accounts[c.account] -= c.cents;
+///     if (left < 0)
 ///       understudy::refuse("the account holds less");
-///     return accounts[c.account] -= c.cents;
+///     return left;
 ///   }
 /// \endcode
 ///
 /// The caller receives `errc::rejected` with the reason. The node stores the reason like a reply,
 /// so a retry of the command receives it too, on every node and after a restart.
 ///
-/// A state machine must refuse before it changes anything, because the change stays on every node.
-/// `check_all()` of the simulator finds state machines that refuse after a change.
+/// A refusal leaves the state as it was. For that, a node keeps an older copy of the state machine,
+/// and applies the recent commands to it again. A state machine that never refuses after a change
+/// saves this with `static constexpr bool refuses_first = true;`.
 ///
 /// Refusing a command that an earlier build applies requires a new state machine version
 /// (core/machine_version.hpp). Earlier releases of this library store a refused number as used up.

@@ -62,6 +62,10 @@ struct rash_book : sound_book {
   }
 };
 
+struct lying_book : rash_book {
+  static constexpr bool refuses_first = true;
+};
+
 /// Writes its accounts in order, and replies by the order of a hash table.
 struct hashing_book {
   using reply = std::string;
@@ -150,8 +154,13 @@ TEST_CASE("I4c: every seed finds a machine that throws") {
   check_each_seed<throwing_book>("I4c");
 }
 
-TEST_CASE("I4c: every seed finds a machine that refuses a command after a change") {
-  check_each_seed<rash_book>("I4c");
+TEST_CASE("a machine may refuse a command after a change") {
+  check_each_seed<rash_book>("");
+}
+
+TEST_CASE(
+    "I4c: every seed finds a machine that declares refuses_first, and refuses after a change") {
+  check_each_seed<lying_book>("I4c");
 }
 
 TEST_CASE("I4: every seed finds a machine that replies by the order of a hash table") {

@@ -17,6 +17,7 @@
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/base/machine/undo_log.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
@@ -39,6 +40,15 @@ namespace detail {
 
 template <class... Tags>
 std::tuple<std::optional<typename Tags::machine>...> optional_machines(type_list<Tags...>);
+
+/// Has the `undo_log` of each member.
+template <class List> struct undo_logs;
+template <class... Tags> struct undo_logs<type_list<Tags...>> {
+  template <class Tag> [[nodiscard]] auto& of(this auto& self) {
+    return std::get<index_in<Tag, type_list<Tags...>>>(self.all);
+  }
+  std::tuple<undo_log<typename Tags::machine>...> all;
+};
 
 } // namespace detail
 
@@ -64,6 +74,7 @@ public:
   [[nodiscard]] std::uint32_t version() const { return version_; }
 
   /// Returns a member, with the changes so far. Refuses if the cluster does not have it yet.
+  /// A refusal by that member invalidates all references into it.
   template <member_tag_of<M> Tag> [[nodiscard]] const typename Tag::machine& member() const {
     require<Tag>({});
     return machine_.template member<Tag>();
@@ -89,8 +100,9 @@ public:
     return step_in_version<Tag>(what);
   }
 
-  /// Applies a command as `apply` does, but without a copy of the member. Once it has returned,
-  /// the changes are final. A later refusal or change stops the state machine, like any exception.
+  /// Applies a command as `apply` does, but makes no copy for the transaction. Once it has
+  /// returned, the changes are final. A later refusal or change stops the state machine, like any
+  /// exception.
   template <member_tag_of<M> Tag, command_of<typename Tag::machine> C>
   typename C::reply apply_last(const C& what) {
     auto reply = step_in_version<Tag>(what);
@@ -102,8 +114,9 @@ private:
   friend detail::combination<M>;
   using tags = typename M::combined_tags;
 
-  transaction(M& machine, const applied_at& at, std::uint32_t version, std::uint32_t protocol)
-      : machine_{machine}, at_{at}, version_{version}, protocol_{protocol} {
+  transaction(M& machine, detail::undo_logs<tags>& logs, const applied_at& at,
+              std::uint32_t version, std::uint32_t protocol)
+      : machine_{machine}, logs_{logs}, at_{at}, version_{version}, protocol_{protocol} {
     if constexpr (detail::has_service_version<M>)
       if (resets())
         detail::fields_of_transaction = fields_in_use();
@@ -149,8 +162,9 @@ private:
     require<Tag>(detail::needs_in_list<machine>(body, protocol_));
     if (const auto good = detail::check_as<machine, C>(body); !good)
       throw refusal{good.error()};
-    auto reply = detail::apply_decoded(machine_.template member<Tag>(), what, at_);
     const auto fields = detail::member_versions<M, Tag>::fields_in(version_);
+    auto reply = logs_.template of<Tag>().apply_step(machine_.template member<Tag>(), what, body,
+                                                     at_, fields.used, protocol_);
     steps_.push_back({Tag::number, std::move(body), wire::detail::encode_result(reply, fields)});
     return reply;
   }
@@ -181,11 +195,14 @@ private:
   }
 
   template <class Tag> void restore() {
-    if (auto& kept = std::get<index_in<Tag, tags>>(before_))
+    if (auto& kept = std::get<index_in<Tag, tags>>(before_)) {
+      logs_.template of<Tag>().forget();
       machine_.template member<Tag>() = std::move(*kept);
+    }
   }
 
   M& machine_;
+  detail::undo_logs<tags>& logs_;
   applied_at at_;
   std::uint32_t version_;
   std::uint32_t protocol_;

@@ -82,7 +82,9 @@ struct wrapper : testing::tally {
     const auto command = wire::address_request(boxes::number, what.request);
     bytes report;
     std::optional<carried_commands> carried;
-    return detail::combination<service>::apply({inner, at, 1, 1, nullptr, carried}, command, report)
+    detail::undo_logs<service::combined_tags> logs;
+    return detail::combination<service>::apply({inner, at, 1, 1, nullptr, carried, logs}, command,
+                                               report)
         .value();
   }
   [[nodiscard]] bytes query(const look& what) const {

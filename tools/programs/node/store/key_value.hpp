@@ -38,6 +38,7 @@ struct key_value : table_checks {
   static constexpr understudy::interval time_step = std::chrono::seconds{1};
   static constexpr bool idle_ticks = false;
   static constexpr bool quick_checks = true;
+  static constexpr bool refuses_first = true;
 
   // -- keys ---------------------------------------------------------------------------------------
 

@@ -28,6 +28,7 @@ inline constexpr std::size_t job_bytes_max = 64 << 10;
 struct rate_table : understudy::structures::limiter<> {
   static constexpr understudy::interval time_step = key_value::time_step;
   static constexpr bool idle_ticks = false;
+  static constexpr bool refuses_first = true;
 };
 
 /// The table was released by itself up to version 3.

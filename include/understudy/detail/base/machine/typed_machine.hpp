@@ -8,6 +8,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
+#include <understudy/detail/base/machine/undo_log.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/machine.hpp>
 
@@ -47,13 +48,13 @@ public:
   [[nodiscard]] std::unique_ptr<machine_port> copy() const override {
     auto twin = std::make_unique<typed_machine>(machine_);
     twin->versions_ = versions_;
-    twin->by_protocol_ = by_protocol_;
+    twin->protocol_ = protocol_;
     return twin;
   }
 
   [[nodiscard]] expected<bytes> apply(const bytes& command, const applied_at& at,
                                       bytes_pool* pool) override {
-    return code::apply(machine_, command, at, versions_.used, pool);
+    return undo_.apply(machine_, command, at, versions_.used, pool, protocol_);
   }
 
   [[nodiscard]] expected<bytes> answer(const bytes& query, const read_at& at) const override {
@@ -67,15 +68,16 @@ public:
   [[nodiscard]] std::optional<log_time> due() const override { return code::due(machine_); }
 
   [[nodiscard]] std::optional<bytes> expire(const applied_at& at) override {
-    return code::expire(machine_, at, versions_);
+    return undo_.expire(machine_, at, versions_);
   }
 
   [[nodiscard]] std::optional<bytes> end_sessions(std::span<const session_id> ended,
                                                   const applied_at& at) override {
-    return code::end_sessions(machine_, ended, at, versions_);
+    return undo_.end_sessions(machine_, ended, at, versions_);
   }
 
   void note_restore([[maybe_unused]] const applied_at& at) override {
+    undo_.forget();
     if constexpr (requires { machine_.forget_lost_history(at); })
       machine_.forget_lost_history(at);
   }
@@ -84,6 +86,7 @@ public:
 
   void measure(std::vector<resource_usage>& to) const override {
     code::measure(machine_, {to, {}});
+    undo_.measure({to, {}});
   }
 
   /// The layout is that of a combined machine which has adopted this one.
@@ -101,18 +104,24 @@ public:
 
   void use_version(std::uint32_t version) override {
     versions_.used = version;
-    code::use_version(machine_, std::max(version, by_protocol_));
+    undo_.forget();
+    code::use_version(machine_, std::max(version, detail::version_by_protocol<M>(protocol_)));
   }
 
   void use_protocol(std::uint32_t protocol) override {
-    if (const auto own = detail::version_by_protocol<M>(protocol); own > by_protocol_) {
-      by_protocol_ = own;
+    if (const auto own = detail::version_by_protocol<M>(protocol);
+        own > detail::version_by_protocol<M>(protocol_)) {
+      undo_.forget();
       code::use_version(machine_, own);
     }
+    protocol_ = std::max(protocol_, protocol);
   }
 
   void save(wire::output_archive& to) const override { code::save(machine_, to, versions_); }
-  void load(wire::input_archive& from) override { code::load(machine_, from, versions_); }
+  void load(wire::input_archive& from) override {
+    undo_.forget();
+    code::load(machine_, from, versions_);
+  }
 
   [[nodiscard]] std::function<void(wire::output_archive&)> freeze() const override {
     return code::freeze(machine_, versions_);
@@ -121,7 +130,8 @@ public:
 private:
   M machine_;
   wire::field_versions versions_{.used = 1, .known = detail::own_fields<M>};
-  std::uint32_t by_protocol_ = 0; ///< the version that the protocol gives to a structure
+  std::uint32_t protocol_ = 1;
+  detail::undo_log<M> undo_;
 };
 
 template <state_machine M> [[nodiscard]] std::unique_ptr<machine_port> make_port(M machine = {}) {

@@ -116,4 +116,15 @@ inline void add_actor_remarks(const std::vector<resource_usage>& usage,
   }
 }
 
+/// Appends a remark for each state machine whose refusals are slow.
+inline void add_refusal_remarks(const std::vector<resource_usage>& usage,
+                                std::vector<std::string>& to) {
+  for (const auto& one : usage)
+    if (one.structure == "machine" && one.resource == "refusal_milliseconds")
+      to.push_back("the refusals of "
+                   + std::string{one.member.empty() ? "the state machine" : one.member}
+                   + " are slow, because each copies its state: declare refuses_first if it never "
+                     "refuses after a change, or keep its data in a cow_map");
+}
+
 } // namespace understudy::detail

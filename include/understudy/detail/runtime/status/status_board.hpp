@@ -218,6 +218,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.unmet_wishes = unmet_wishes(s);
   add_update(s, notes);
   add_actor_remarks(notes.measures.usage, s.remarks);
+  add_refusal_remarks(notes.measures.usage, s.remarks);
   s.trails = notes.trails && !core.leads;
   if (const auto* old
       = notes.heeds_predecessor ? voting_predecessor(roster, s.id, notes.silent_voters) : nullptr)

@@ -155,6 +155,7 @@ template <class M> struct combination {
     std::uint32_t protocol;
     bytes_pool* pool;
     std::optional<carried_commands>& carried; ///< set once a carrier has begun
+    undo_logs<tags>& logs;
   };
 
   /// Applies a command of the log, or one that such a command carries. Sets `report` if the command
@@ -301,15 +302,21 @@ private:
     if constexpr (has_carrier<typename Tag::machine>)
       if (is_carrier<typename Tag::machine>(body) && !run.carried)
         return apply_carrier<Tag>(run, body);
-    return code<Tag>::apply(run.machine.template member<Tag>(), body, run.at,
-                            versions<Tag>::fields_in(run.version).used, run.pool);
+    return run.logs.template of<Tag>().apply(run.machine.template member<Tag>(), body, run.at,
+                                             versions<Tag>::fields_in(run.version).used, run.pool,
+                                             run.protocol);
   }
 
   template <class Tag>
   [[nodiscard]] static expected<bytes> apply_carrier(const entry_run& run, const bytes& body) {
     run.carried.emplace();
-    const carried_applier each
-        = [&run](std::span<const bytes> all) { return apply_group(run, all); };
+    auto& own_log = run.logs.template of<Tag>(); // the carrier changes its member around each group
+    own_log.forget();
+    const carried_applier each = [&](std::span<const bytes> all) {
+      auto done = apply_group(run, all);
+      own_log.forget();
+      return done;
+    };
     return with_carrier<typename Tag::machine, bytes>(
         body, [&](const auto& what) -> expected<bytes> {
           try {
@@ -327,7 +334,7 @@ private:
   [[nodiscard]] static expected<void> apply_group(const entry_run& run,
                                                   std::span<const bytes> all) {
     run.carried->is_idle = false;
-    transaction<M> before{run.machine, run.at, run.version, run.protocol};
+    transaction<M> before{run.machine, run.logs, run.at, run.version, run.protocol};
     for (const auto& one : all.first(all.size() - 1))
       for_each_in(
           run.version,
@@ -447,7 +454,7 @@ private:
   template <class C>
   [[nodiscard]] static expected<bytes> transact(const entry_run& run, const C& what,
                                                 bytes& report) {
-    transaction<M> all{run.machine, run.at, run.version, run.protocol};
+    transaction<M> all{run.machine, run.logs, run.at, run.version, run.protocol};
     try {
       const typename C::reply result = M::apply(what, all);
       auto reply = wire::detail::encode_result(result, {all.version()});

@@ -61,7 +61,8 @@ public:
                                       bytes_pool* pool) override {
     report_ = {};
     carried_.reset();
-    return members::apply({machine_, at, version_, protocol_, pool, carried_}, command, report_);
+    return members::apply({machine_, at, version_, protocol_, pool, carried_, undo_}, command,
+                          report_);
   }
 
   [[nodiscard]] bytes take_report() override { return std::exchange(report_, {}); }
@@ -76,13 +77,16 @@ public:
     members::for_each_in(version_, [&]<class Tag>(Tag) {
       if constexpr (detail::has_carrier<typename Tag::machine>)
         if (Tag::number == part.member && detail::is_carrier<typename Tag::machine>(part.body))
-          while (const auto failed = detail::failure_of_carried(*copy(), command, at))
+          while (const auto failed = detail::failure_of_carried(*copy(), command, at)) {
+            undo<Tag>().forget();
             machine_.template member<Tag>().set_aside_submitter(*failed, at);
+          }
     });
   }
 
   void note_restore(const applied_at& at) override {
     members::for_each_in(version_, [&]<class Tag>(Tag) {
+      undo<Tag>().forget();
       if constexpr (requires(typename Tag::machine one) { one.forget_lost_history(at); })
         machine_.template member<Tag>().forget_lost_history(at);
     });
@@ -110,7 +114,7 @@ public:
   /// deadlines of another.
   [[nodiscard]] std::optional<bytes> expire(const applied_at& at) override {
     return results_of([&]<class Tag>(Tag) {
-      return code<Tag>::expire(machine_.template member<Tag>(), at, fields<Tag>());
+      return undo<Tag>().expire(machine_.template member<Tag>(), at, fields<Tag>());
     });
   }
 
@@ -118,7 +122,7 @@ public:
                                                   const applied_at& at) override {
     return results_of([&]<class Tag>(Tag) {
       auto results
-          = code<Tag>::end_sessions(machine_.template member<Tag>(), ended, at, fields<Tag>());
+          = undo<Tag>().end_sessions(machine_.template member<Tag>(), ended, at, fields<Tag>());
       if (versions<Tag>::in(version_) < kind_of<typename Tag::machine>().sessions_since)
         results.reset(); // builds without the member's `end_session` have no results
       return results;
@@ -136,6 +140,7 @@ public:
   void measure(std::vector<resource_usage>& to) const override {
     members::for_each_in(version_, [&]<class Tag>(Tag) {
       code<Tag>::measure(machine_.template member<Tag>(), {to, detail::tag_name<Tag>()});
+      undo_.template of<Tag>().measure({to, detail::tag_name<Tag>()});
     });
   }
 
@@ -173,6 +178,7 @@ public:
       if (number != Tag::number)
         throw wire::malformed{detail::member_text<Tag>()
                               + " is missing: a new member needs adds_member in `versions`"};
+      undo<Tag>().forget();
       code<Tag>::load(machine_.template member<Tag>(), from, fields<Tag>());
     });
   }
@@ -197,12 +203,16 @@ private:
   void use_versions(std::uint32_t version, std::uint32_t protocol) {
     members::for_each_in(version, [&]<class Tag>(Tag) {
       const auto own = versions<Tag>::rules_in(version, protocol);
-      if (own > 1 && own != versions<Tag>::rules_in(version_, protocol_))
+      if (own > 1 && own != versions<Tag>::rules_in(version_, protocol_)) {
+        undo<Tag>().forget();
         code<Tag>::use_version(machine_.template member<Tag>(), own);
+      }
     });
     version_ = version;
     protocol_ = protocol;
   }
+
+  template <class Tag> [[nodiscard]] auto& undo() { return undo_.template of<Tag>(); }
 
   template <class Tag> [[nodiscard]] wire::field_versions fields() const {
     return versions<Tag>::fields_in(version_);
@@ -233,6 +243,7 @@ private:
   std::uint32_t protocol_ = 1;
   bytes report_;
   std::optional<carried_commands> carried_;
+  detail::undo_logs<typename M::combined_tags> undo_;
 };
 
 } // namespace understudy

@@ -14,10 +14,6 @@
 
 namespace understudy::detail {
 
-/// The newest fields that the transaction of this thread may give to a member. `letter_to` needs
-/// it, because it encodes a message before the transaction sees it.
-inline thread_local std::uint32_t fields_of_transaction = any_fields;
-
 /// Returns true if a request in a transaction sets fields after the version `used`. `older`, a new
 /// value, is then the request that an old build has made.
 ///

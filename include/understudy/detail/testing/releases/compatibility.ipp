@@ -83,9 +83,10 @@ using last_snapshots = std::map<std::uint32_t, last_snapshot_of>;
 class comparison {
 public:
   comparison(const build& current, std::uint32_t version, std::uint32_t protocol, std::string path)
-      : build_{current}, version_{version}, protocol_{protocol}, path_{std::move(path)},
-        machine_{fresh()}, layouts_{current.layouts(version)} {
-    if (protocol > 1 && !current.blank->kind().structures.in(version).empty())
+      : build_{current}, version_{version},
+        protocol_{current.blank->kind().structures.in(version).empty() ? 1 : protocol},
+        path_{std::move(path)}, machine_{fresh()}, layouts_{current.layouts(version)} {
+    if (protocol_ > 1)
       layouts_.push_back({protocol_key, std::to_string(protocol)});
     std::map<std::string, std::size_t> ranks;
     for (const auto& [type, request] : current.samples)
@@ -188,10 +189,23 @@ private:
     constexpr std::string_view query_key = "sample query ";
     const auto reply = line.key.starts_with(query_key)
                            ? machine_->answer(request, {at_.index, at_.stamp})
-                           : machine_->apply(request, at_, nullptr);
+                           : apply(line, request);
     if (reply)
       return to_hex(*reply);
     return std::string{to_string(reply.error().code)} + ":" + to_hex(bytes{reply.error().detail});
+  }
+
+  /// Repeats a refused command in a copy with the newest protocol, to test `refuses_first`.
+  [[nodiscard]] expected<bytes> apply(const release_line& line, const bytes& command) {
+    const auto trial = machine_->copy();
+    auto reply = machine_->apply(command, at_, nullptr);
+    if (reply || reply.error().code != errc::rejected)
+      return reply;
+    trial->use_protocol(protocol_newest);
+    if (const auto before = snapshot_of(*trial);
+        !trial->apply(command, at_, nullptr) && snapshot_of(*trial) != before)
+      report(line, "it was refused after a change. Remove `refuses_first`, or refuse earlier");
+    return reply;
   }
 
   void replay(const release_line& line) {
@@ -317,6 +331,8 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
                            : ""));
   const auto before = newest_lines.size();
   newest.extend(newest_lines);
+  if (!newest.differences().empty())
+    return fail(errc::version_unsupported, newest.differences());
   kinds.extend(newest_lines);
   compatibility found{*versions, newest_lines.size() != before, warn_of_update(current, *versions)};
   if (!found.wrote)

@@ -124,7 +124,8 @@ private:
                                      + std::string{same ? "state " : "reply "} + after(i)};
     if (!result && result.error().code == errc::rejected && changed_since(*image))
       return machine_fault{"I4c", "a command was refused after a change: " + result.error().detail
-                                      + ", " + after(i)};
+                                      + ", " + after(i)
+                                      + ". Remove `refuses_first`, or refuse earlier"};
     return std::nullopt;
   }
 

@@ -46,6 +46,7 @@ struct tally {
 
   using commands = understudy::commands<bump>;
   using queries = understudy::queries<count>;
+  static constexpr bool refuses_first = true;
 
   std::uint64_t apply(const bump& c) {
     if (broken && *broken)

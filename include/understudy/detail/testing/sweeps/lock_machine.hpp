@@ -20,6 +20,7 @@ namespace understudy::testing {
 /// The part of `lock_machine` that is the same in all builds.
 struct lock_table : tally {
   static constexpr interval time_step = std::chrono::milliseconds{500};
+  static constexpr bool refuses_first = false;
 
   struct lock {
     std::uint64_t request = 0;
@@ -48,7 +49,10 @@ struct lock_table : tally {
 
   [[nodiscard]] reading query(const read_clock&, read_at at) const { return {at.index, at.stamp}; }
 
+  /// A ballast that begins with `e` makes it change the counter before a refusal.
   std::uint64_t apply(const bump& c, applied_at at) {
+    if (c.ballast.starts_with('e') && c.ballast.ends_with('r') && query(count{c.who}) % 2 == 1)
+      counts[c.who] += 2;
     return reported(at, made_change::kind::bump, tally::apply(c));
   }
 

@@ -242,6 +242,8 @@ private:
     tally::bump what{c.who, std::string(random_.below(plan_.ballast_max + 1), 'b')};
     if (what.ballast.size() % 4 == 3)
       what.ballast.back() = 'r';
+    if (what.ballast.size() % 4 == 3 && plan_.faults[fault::update] == 0 && plan_.old_protocol == 0)
+      what.ballast.front() = 'e'; // an older protocol would keep the change
     const bool mixes = plan_.mixes && !c.persists;
     if (mixes && random_.chance(0.03))
       what.ballast = detail::oversized_ballast(random_);

@@ -65,6 +65,8 @@ inline constexpr std::uint32_t proofs_since = 12;
 
 /// The first version in which a failure has its cause and its texts in fields.
 inline constexpr std::uint32_t reasons_since = 13;
+/// The first version in which the changes of a refused command are taken back.
+inline constexpr std::uint32_t undone_refusals_since = 13;
 } // namespace detail
 
 /// Returns the version that a cluster uses if its members know `known`. Versions 2 to 5 have the
