@@ -156,12 +156,12 @@ public:
   /// Returns the reason with which `apply` would refuse a command, if there is one.
   template <class Command>
   [[nodiscard]] std::optional<std::string> why_refused(const Command& c, applied_at at) const {
-    return plan(c, at.stamp).why_refused;
+    return plan(c, at).why_refused;
   }
 
   /// Returns true if the sum is within its bounds, so that the reply would be `done`.
   [[nodiscard]] bool would_be_done(const add& c, applied_at at) const {
-    return plan(c, at.stamp).reply.done;
+    return plan(c, at).reply.done;
   }
 
   // -- the state machine --------------------------------------------------------------------------
@@ -172,6 +172,12 @@ public:
   static constexpr bool has_equal_versions = !detail::key_spelling<Key>::can_differ;
   using structure_for_strings = counters<>; ///< every service describes that type
   static constexpr bool quick_checks = true;
+
+  /// Returns the version in a cluster that uses protocol 12 or a later one. In version 3, the ids
+  /// jump after a restore.
+  [[nodiscard]] static constexpr std::uint32_t version_in(std::uint32_t protocol) {
+    return protocol >= 13 ? 3 : 2;
+  }
 
   [[nodiscard]] static std::optional<std::string> check(const add& c) {
     if (c.least > c.most)
@@ -194,7 +200,11 @@ public:
 
   counted apply(const add& c, applied_at at) { return perform(c, at); }
   std::int64_t apply(const set& c, applied_at at) { return perform(c, at); }
-  id_block apply(const take_ids& c, applied_at at) { return perform(c, at); }
+  id_block apply(const take_ids& c, applied_at at) {
+    const auto taken = perform(c, at);
+    lost_ids_ = lost_ids_at(at);
+    return taken;
+  }
   std::int64_t apply(const erase_sequence& c, applied_at at) { return perform(c, at); }
   key_usage apply(const set_limits& c, applied_at) { return table_.set_limits(c.limits); }
 
@@ -217,13 +227,22 @@ public:
   /// Returns the key that has vanished.
   Key expire(applied_at) { return table_.expire(); }
 
-  void use_version(std::uint32_t version) { table_.use_version(version); }
+  void use_version(std::uint32_t version) {
+    table_.use_version(version);
+    skips_lost_ids_ = version >= 3;
+  }
+
+  void forget_lost_history(const applied_at&) { lost_ids_ = 0; }
 
   void measure(usage_meter& to) const noexcept { table_.measure("counters", to); }
 
   [[nodiscard]] counters freeze() const { return *this; }
 
-  template <class Archive> void serialize(Archive& archive) { archive(table_); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(table_);
+    if (skips_lost_ids_)
+      archive(lost_ids_);
+  }
 
   // Implicit versions would be inline, so each file would compile them for all containers.
   counters();
@@ -260,48 +279,55 @@ private:
     return found ? found->content.value : 0;
   }
 
+  /// Returns the last id that a lost cluster may have handed out. The index of a restored log
+  /// exceeds it, and only such a log reaches 2^40.
+  [[nodiscard]] std::int64_t lost_ids_at(const applied_at& at) const {
+    const bool is_restored = skips_lost_ids_ && at.index.value >= std::uint64_t{1} << 40;
+    return lost_ids_ == 0 && is_restored ? static_cast<std::int64_t>(at.index.value) : lost_ids_;
+  }
+
   [[nodiscard]] static bool takes_space(const row& one) {
     return one.content.value != 0 || one.deadline;
   }
 
-  [[nodiscard]] effect<counted> plan(const add& c, log_time now) const {
+  [[nodiscard]] effect<counted> plan(const add& c, const applied_at& at) const {
     if (auto why = check(c))
       return {why};
-    const auto* old = table_.find(c.key, now);
+    const auto* old = table_.find(c.key, at.stamp);
     if (old && old->content.is_sequence)
       return {not_a_counter};
     std::int64_t sum = 0;
     if (__builtin_add_overflow(value_in(old), c.by, &sum) || sum < c.least || sum > c.most)
       return {.reply = {false, value_in(old)}};
     const bool keeps = old && (c.keep_ttl || c.ttl == interval{0});
-    return storing(c.key, {{sum}, keeps ? old->deadline : detail::deadline_after(now, c.ttl)},
+    return storing(c.key, {{sum}, keeps ? old->deadline : detail::deadline_after(at.stamp, c.ttl)},
                    counted{true, sum});
   }
 
-  [[nodiscard]] effect<std::int64_t> plan(const set& c, log_time now) const {
+  [[nodiscard]] effect<std::int64_t> plan(const set& c, const applied_at& at) const {
     if (auto why = check(c))
       return {why};
-    const auto* old = table_.find(c.key, now);
+    const auto* old = table_.find(c.key, at.stamp);
     if (old && old->content.is_sequence)
       return {not_a_counter};
-    return storing(c.key, {{c.value}, detail::deadline_after(now, c.ttl)}, value_in(old));
+    return storing(c.key, {{c.value}, detail::deadline_after(at.stamp, c.ttl)}, value_in(old));
   }
 
-  [[nodiscard]] effect<id_block> plan(const take_ids& c, log_time now) const {
+  [[nodiscard]] effect<id_block> plan(const take_ids& c, const applied_at& at) const {
     if (auto why = check(c))
       return {why};
-    const auto* old = table_.find(c.key, now);
+    const auto* old = table_.find(c.key, at.stamp);
     if (old && !old->content.is_sequence)
       return {not_a_sequence};
-    const auto used = std::max(value_in(old), c.least - 1);
+    const auto used = std::max({value_in(old), c.least - 1, lost_ids_at(at)});
     if (const auto left = number_limits::max() - used; c.count > left)
       return {"count is " + std::to_string(c.count) + ", but the sequence has "
               + std::to_string(left) + " ids left"};
     return storing(c.key, {{used + c.count, true}}, id_block{used + 1, used + c.count});
   }
 
-  [[nodiscard]] effect<std::int64_t> plan(const erase_sequence& c, log_time now) const {
-    const auto* old = table_.find(c.key, now);
+  [[nodiscard]] effect<std::int64_t> plan(const erase_sequence& c, const applied_at& at) const {
+    const auto* old = table_.find(c.key, at.stamp);
     if (old && !old->content.is_sequence)
       return {not_a_sequence};
     return storing(c.key, {}, value_in(old));
@@ -315,7 +341,7 @@ private:
   }
 
   template <class Command> typename Command::reply perform(const Command& c, applied_at at) {
-    const auto planned = plan(c, at.stamp);
+    const auto planned = plan(c, at);
     detail::refuse_if(planned.why_refused);
     if (planned.next && takes_space(*planned.next))
       table_.store(c.key, *planned.next);
@@ -325,6 +351,8 @@ private:
   }
 
   detail::key_table<Key, number> table_;
+  bool skips_lost_ids_ = false;
+  std::int64_t lost_ids_ = 0; ///< the index of the first `take_ids` after a restore
 };
 
 template <class Key> counters<Key>::counters() = default;

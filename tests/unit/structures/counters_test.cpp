@@ -36,6 +36,29 @@ TEST_CASE_FIXTURE(fixture, "a sum beyond a bound or beyond 64 bits changes nothi
   CHECK(machine.value_of("a") == INT64_MIN);
 }
 
+TEST_CASE("in version 3, the ids jump once after each restore, and survive a snapshot") {
+  constexpr std::int64_t restored = std::int64_t{1} << 48;
+  numbers machine;
+  const auto take = [&](const char* key, std::int64_t index) {
+    return machine.apply(numbers::take_ids{key}, {{static_cast<std::uint64_t>(index)}}).first;
+  };
+  machine.use_version(numbers::version_in(13));
+  CHECK(take("old", 7) == 1);
+  machine.use_version(numbers::version_in(12));
+  CHECK(take("old", restored) == 2);
+  machine.use_version(numbers::version_in(13));
+  CHECK(take("old", restored) == restored + 1);
+
+  numbers loaded;
+  loaded.use_version(3);
+  REQUIRE(wire::decode_into(wire::encode(machine).view(), "snapshot", loaded));
+  machine = loaded;
+  CHECK(take("old", restored + 100) == restored + 2);
+  CHECK(take("new", restored + 200) == restored + 1);
+  machine.forget_lost_history({});
+  CHECK(take("old", 2 * restored) == 2 * restored + 1);
+}
+
 TEST_CASE_FIXTURE(fixture, "list_all returns more counters than a page has") {
   for (std::uint32_t i = 0; i <= page_keys_max; ++i)
     apply(numbers::add{std::to_string(i), 7});
