@@ -285,17 +285,16 @@ public:
   ///
   /// A further attempt gets the same replies, refusals and results of `query`, up to the last
   /// request with an effect. The message is set aside if its handler skips such a request, or
-  /// refuses after it. After `outcome_unknown` or `sequence_reused`, the result of this attempt is
-  /// discarded. Any other error means no effect.
+  /// refuses after it. An error means no effect, or else the result of this attempt is discarded.
   template <actor_kind To = K, class M>
   [[nodiscard]] expected<mail::reply_of<M>> request(std::string_view to, const M& what,
                                                     const request_options& how = {}) const {
     assert_receiver<To, M>();
     auto& own = waiting();
     const auto encode = [&](const M& one) { return detail::try_letter<To>(to, one); };
-    const auto body = detail::request_in_handler(own, own.in_version(what, false, encode),
-                                                 understudy::detail::outline_of_kind<To>,
-                                                 {.may_stay = how.may_stay, .limit = how.limit});
+    const auto body = detail::request_in_handler(
+        own, own.in_version(what, false, encode, own.handler_version()),
+        understudy::detail::outline_of_kind<To>, {.may_stay = how.may_stay, .limit = how.limit});
     auto got = detail::read_answer<mail::reply_of<M>>(body);
     if (body && !got)
       own.decide(mail::ending::crashed, mail::address_of<To>(to) + ": " + got.error().detail);
@@ -434,7 +433,9 @@ public:
 
   /// Returns the version of the kinds that is in use. With `service_version`, the host resets
   /// the fields of later versions. Otherwise set none of them.
-  [[nodiscard]] std::uint32_t version() const { return own_->version; }
+  ///
+  /// After a request with an effect, all further attempts of the message get the same version.
+  [[nodiscard]] std::uint32_t version() const { return own_->handler_version(); }
 
 private:
   template <class To, class M> static void assert_receiver() {

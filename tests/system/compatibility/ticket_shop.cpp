@@ -212,8 +212,14 @@ template <class... Messages> struct voucher {
 using first_voucher = voucher<>;
 using counted_voucher = voucher<count_uses>;
 
-struct strict_voucher : counted_voucher {
+struct strict_voucher {
+  static constexpr std::string_view kind_name = "voucher";
   static constexpr std::uint32_t machine_version = 3;
+  using messages = us::commands<redeem, count_uses>;
+  void handle(redeem) { uses += 2; }
+  [[nodiscard]] int handle(count_uses) const { return uses; }
+
+  int uses = 0;
 };
 
 struct gift {

@@ -2,18 +2,25 @@
 #include <understudy/wire/codec.hpp>
 
 // A user may include cereal's container headers too. Our overloads are the closer match.
+#include <cereal/types/forward_list.hpp>
 #include <cereal/types/map.hpp>
+#include <cereal/types/queue.hpp>
 #include <cereal/types/set.hpp>
+#include <cereal/types/stack.hpp>
 #include <cereal/types/vector.hpp>
 #include <doctest/doctest.h>
 
 #include <cstdint>
 #include <deque>
+#include <forward_list>
 #include <initializer_list>
 #include <list>
 #include <map>
 #include <memory>
+#include <queue>
+#include <random>
 #include <set>
+#include <stack>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -164,6 +171,38 @@ TEST_CASE("a key that comes twice was written by no encoder") {
   CHECK_FALSE(wire::decode<std::map<std::uint8_t, bool>>(raw({2, 1, 0, 1, 1})));
   CHECK_FALSE(wire::decode<std::unordered_map<std::uint8_t, bool>>(raw({2, 1, 0, 1, 1})));
   CHECK(wire::decode<std::multimap<std::uint8_t, bool>>(raw({2, 1, 0, 1, 1})));
+}
+
+/// Items with one rank are equal for their container, and differ in their bytes.
+struct ranked {
+  std::uint32_t rank = 0;
+  std::uint32_t number = 0;
+  friend bool operator<(const ranked& a, const ranked& b) { return a.rank < b.rank; }
+};
+
+TEST_CASE_TEMPLATE("a container with equal items loads exactly as it was saved", Items,
+                   std::priority_queue<ranked>, std::priority_queue<ranked, std::deque<ranked>>,
+                   std::queue<ranked>, std::stack<ranked>, std::multiset<ranked>,
+                   std::multimap<ranked, int>, std::list<ranked>, std::forward_list<ranked>,
+                   std::deque<ranked>, std::vector<ranked>) {
+  for (std::uint32_t seed = 1; seed <= 50; ++seed) {
+    CAPTURE(seed);
+    std::mt19937 random{seed};
+    Items items;
+    for (std::uint32_t number = 0; number < seed; ++number) {
+      const ranked one{static_cast<std::uint32_t>(random() % 3), number};
+      if constexpr (requires { items.push(one); })
+        items.push(one);
+      else if constexpr (requires { typename Items::mapped_type; })
+        items.emplace(one, 0);
+      else if constexpr (requires { items.insert(items.end(), one); })
+        items.insert(items.end(), one);
+      else
+        items.push_front(one);
+    }
+    const auto saved = wire::encode(items);
+    CHECK(wire::encode(wire::decode<Items>(saved.view()).value()) == saved);
+  }
 }
 
 } // namespace containers_test

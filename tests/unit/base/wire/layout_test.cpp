@@ -210,11 +210,12 @@ TEST_CASE("another sign or unit of time is refused, unless an operator accepts i
 TEST_CASE("a time of steady_clock is refused in a new field, and has a warning in a recorded one") {
   const detail::recorded_layout nothing;
   const auto recorded = build<session>().record_in(1);
-  CHECK(build<session>().check_clocks(&nothing).error().detail.starts_with("session::until: a"));
+  CHECK(
+      build<session>().check_new_fields(&nothing).error().detail.starts_with("session::until: a"));
   CHECK(build<session>().check(recorded).value().starts_with("session::until: a time of steady"));
-  CHECK(build<session>().check_clocks(nullptr).value() != "");
-  CHECK_FALSE(build<longer_session>().check_clocks(&recorded));
-  CHECK(build<login<std::chrono::sys_seconds>>().check_clocks(&nothing) == "");
+  CHECK(build<session>().check_new_fields(nullptr).value() != "");
+  CHECK_FALSE(build<longer_session>().check_new_fields(&recorded));
+  CHECK(build<login<std::chrono::sys_seconds>>().check_new_fields(&nothing) == "");
 }
 
 TEST_CASE("an inherited serialize is refused only if it loses fields") {

@@ -144,7 +144,8 @@ TEST_CASE_FIXTURE(hosting, "an error without a caller is counted, or is a failed
   terms.kinds["strict"] = {1, {}, true};
   start_host();
   for (const auto* name : {"k/a", "strict/a"}) {
-    post(name);
+    apply(mail::send{{9}, 0, 1h, {{{name}, {1}, false}}});
+    run();
     end(name, {{.how = mail::ending::refused}});
     run();
   }

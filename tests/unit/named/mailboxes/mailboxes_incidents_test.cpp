@@ -425,8 +425,10 @@ private:
       const auto found = world_.read(mail::inspect_name{.name = name});
       require(!found.is_on_trial && !found.pause, "A18: one incident has put a bystander on trial");
     }
+    const auto is_refused
+        = [](const auto& one) { return one.reason.starts_with("it has no caller"); };
     require(std::exchange(has_crashed_, false) || is_storm_
-                || world_.read(mail::get_usage{}).set_aside == 0,
+                || std::ranges::all_of(world_.read(mail::list_aside{}).items, is_refused),
             "A15: one incident without a crash has set a message aside");
     seen_["pauses of the poisoned name"] += world_.read(mail::list_pauses{}).items.size();
     names_.insert(always_on);

@@ -125,7 +125,7 @@ TEST_CASE_FIXTURE(office, "the commands of version 7 have their recorded bytes a
   CHECK(digest_of(encode_command<mailboxes>(mail::finish_submitting{{{{refusal}}}}).view())
         == 13951324318260569385U);
   finish_with(refusal);
-  CHECK(digest_of(wire::encode(machine).view()) == 795349900121712168U);
+  CHECK(digest_of(wire::encode(machine).view()) == 17175316902941416278U);
 }
 
 } // namespace mailboxes_reasons_test

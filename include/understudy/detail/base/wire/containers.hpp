@@ -20,6 +20,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <queue>
 #include <set>
 #include <string>
 #include <string_view>
@@ -206,6 +207,20 @@ template <class T, class A> void save(output_archive& archive, const std::list<T
 }
 template <class T, class A> void load(input_archive& archive, std::list<T, A>& items) {
   detail::load_sequence(archive, items);
+}
+
+/// cereal's function builds the heap anew, which reorders equal items. Its `save` stays in use.
+template <class T, class C, class Compare>
+void load(input_archive& archive, std::priority_queue<T, C, Compare>& items) {
+  struct parts : std::priority_queue<T, C, Compare> {
+    void read(input_archive& from) {
+      from(this->comp, this->c);
+      if (!std::is_heap(this->c.begin(), this->c.end(), this->comp))
+        std::make_heap(this->c.begin(), this->c.end(), this->comp);
+    }
+  } loaded;
+  loaded.read(archive);
+  items.swap(loaded);
 }
 
 // -- sets ----------------------------------------------------------------------------------------

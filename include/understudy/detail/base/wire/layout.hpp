@@ -59,10 +59,10 @@ struct build_types {
   /// build's version keeps it from encoding its state or one of its commands.
   [[nodiscard]] expected<void> check_own() const;
 
-  /// Fails with `version_unsupported` if a time of `steady_clock` is in a field that `stored` does
-  /// not have. Otherwise returns a warning about such fields, or an empty text. Without `stored`,
-  /// the data is older than any record.
-  [[nodiscard]] expected<std::string> check_clocks(const recorded_layout* stored) const;
+  /// Fails with `version_unsupported` if a time of `steady_clock` or a polymorphic pointer is in a
+  /// field that `stored` does not have. Otherwise returns a warning about such fields, or an empty
+  /// text. Without `stored`, the data is older than any record.
+  [[nodiscard]] expected<std::string> check_new_fields(const recorded_layout* stored) const;
 
   /// Returns each added field as `type::field`, by its version. Leaves out the queries of a kind.
   [[nodiscard]] std::multimap<std::uint32_t, std::string> marks() const;

@@ -112,6 +112,27 @@ compare_with(const build_types& own, const recorded_layout& stored, std::uint32_
   return lines;
 }
 
+/// Returns true for a record of a library that has only one part, of this `Sort`.
+template <shape_sort Sort> [[nodiscard]] bool wraps_only(const layout_node& one) {
+  return one.sort == shape_sort::record && one.type.empty() && one.parts.size() == 1
+         && one.parts[0].sort == Sort;
+}
+
+/// A type that only fields with a record may have.
+struct harmful_type {
+  bool layout_node::* flag;
+  bool (*may_be)(const layout_node& recorded); ///< a record lacks the flag
+  const char* why;
+};
+
+inline constexpr harmful_type harmful_types[]{
+    {&layout_node::is_steady, wraps_only<shape_sort::record>,
+     ": a time of steady_clock counts from the boot of one computer, so it is wrong on any other. "
+     "Use understudy::log_time, or system_clock"},
+    {&layout_node::is_unstorable, wraps_only<shape_sort::integer>,
+     ": a std::unique_ptr to a polymorphic base cannot be stored. Use a std::variant of the "
+     "derived types"}};
+
 UNDERSTUDY_SEAM recorded_layout build_types::record_in(std::uint32_t version) const {
   layout_tracer traced{trace_mode::stored};
   trace_types(*this, version, traced);
@@ -178,7 +199,7 @@ UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& 
                            ? ". Restore the released order, types and marks, and only append"
                            : ". Write `using added = understudy::added_fields<N, &" + found.unmarked
                                  + ">;`, where N is a new version"));
-  const auto clocks = is_kind ? expected<std::string>{} : check_clocks(&stored);
+  const auto clocks = is_kind ? expected<std::string>{} : check_new_fields(&stored);
   found.doubts.merge(found.proofs);
   if (!clocks || found.doubts.empty())
     return clocks;
@@ -217,7 +238,7 @@ UNDERSTUDY_SEAM expected<void> build_types::check_own() const {
 }
 
 UNDERSTUDY_SEAM expected<std::string>
-build_types::check_clocks(const recorded_layout* stored) const {
+build_types::check_new_fields(const recorded_layout* stored) const {
   if (!list)
     return {};
   layout_tracer traced{trace_mode::all_fields};
@@ -226,26 +247,25 @@ build_types::check_clocks(const recorded_layout* stored) const {
     drop_queries(traced.result());
   else
     std::ranges::for_each(traced.result().parts, drop_queries);
-  std::set<std::string> own, recorded;
-  find_fields(traced.result(), std::mem_fn(&layout_node::is_steady), own);
-  if (own.empty())
-    return {};
-  const auto is_time = [](const layout_node& one) {
-    return one.sort == shape_sort::record && one.type.empty() && one.parts.size() == 1
-           && one.parts[0].sort == shape_sort::record;
-  };
-  if (stored && !stored->types.empty())
-    find_fields(decode_layout(stored->types), is_time, recorded);
-  const std::string why = ": a time of steady_clock counts from the boot of one computer, so it is "
-                          "wrong on any other. Use understudy::log_time, or system_clock";
-  if (!stored || overrides || std::ranges::includes(recorded, own))
-    return first_lines(own) + why + ", in a new field";
-  std::erase_if(own, [&](const std::string& one) { return recorded.contains(one); });
-  return fail(errc::version_unsupported,
-              first_lines(own) + why
-                  + (recorded.empty()
-                         ? ""
-                         : ". If you have renamed a field, start once with --accept-types"));
+  std::string warnings;
+  for (const auto& one : harmful_types) {
+    std::set<std::string> own, recorded;
+    find_fields(traced.result(), std::mem_fn(one.flag), own);
+    if (own.empty())
+      continue;
+    if (stored && !stored->types.empty())
+      find_fields(decode_layout(stored->types), one.may_be, recorded);
+    if (stored && !overrides && !std::ranges::includes(recorded, own)) {
+      std::erase_if(own, [&](const std::string& name) { return recorded.contains(name); });
+      return fail(errc::version_unsupported,
+                  first_lines(own) + one.why
+                      + (recorded.empty()
+                             ? ""
+                             : ". If you have renamed a field, start once with --accept-types"));
+    }
+    warnings += (warnings.empty() ? "" : ". ") + first_lines(own) + one.why + ", in a new field";
+  }
+  return warnings;
 }
 
 UNDERSTUDY_SEAM std::multimap<std::uint32_t, std::string> build_types::marks() const {

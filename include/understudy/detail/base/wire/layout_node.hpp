@@ -23,7 +23,8 @@ struct layout_node {
   std::uint32_t since = 0;    ///< the version that has added this field, if it has a mark
   std::string full_name = {}; ///< of an alternative or a request, with its scopes and arguments
   std::vector<layout_node> parts = {};
-  bool is_steady = false; ///< as in `shape`; not stored
+  bool is_steady = false;     ///< as in `shape`; not stored
+  bool is_unstorable = false; ///< its `shape` has a complaint; not stored
 
   /// Returns true for a type with cereal's `serialize(archive, version)`. It keeps `has_own_load`,
   /// so that release 0.7.0 only warns of it.

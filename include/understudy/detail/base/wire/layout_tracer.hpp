@@ -206,6 +206,7 @@ private:
       own.names = names_in(of.declared.spelling);
     own.made.type = type_name(of);
     own.made.is_steady = of.is_steady;
+    own.made.is_unstorable = of.complaint && !of.complaint().empty();
     own.made.has_own_load = of.has_own_load && !is_versioned(of);
     const bool is_number = of.sort == shape_sort::integer || of.sort == shape_sort::real;
     own.made.size = static_cast<std::uint32_t>(is_number ? own.extent : of.count);

@@ -72,6 +72,14 @@ struct listed_pointer {
 
 template <class Base> inline listed_pointer pointer_listing{complaint_about_pointer<Base>};
 
+template <class T, class D>
+  requires polymorphic_pointer<T, D>
+inline constexpr shape shape_of<std::unique_ptr<T, D>> = [] {
+  auto made = record_shape<std::unique_ptr<T, D>>();
+  made.complaint = complaint_about_pointer<T>;
+  return made;
+}();
+
 /// Returns a line for each type of this program that compiles, but cannot be stored.
 [[nodiscard]] inline std::vector<std::string> unsupported_types() {
   std::vector<std::string> lines;

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <type_traits>
 #include <typeinfo>
 #include <variant>
@@ -55,6 +56,7 @@ struct shape {
   bool has_unique_keys = false; ///< its first part is the key of a map or a set
   bool is_steady = false;       ///< a time point of `steady_clock`
   bool is_opaque = false; ///< it declares that its `serialize` may choose fields by their values
+  std::string (*complaint)() = nullptr; ///< returns the reason why some values cannot be stored
 };
 
 class tracer {

@@ -166,15 +166,20 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
     return end_attempt(mail::ending::too_large, seen.error());
   terms.run = mail::run_terms::of(by.link->number.value).number;
   terms.seen = std::move(*seen);
+  terms.version = by.current.format >= 7 ? by.handler_version() : 0;
   mail::inner_origin own{
       {by.effects->of, static_cast<std::uint32_t>(std::ranges::count(asked, to))},
       std::move(terms)};
   asked.push_back(to);
-  auto got = request_or_defer(by, **port, std::move(*what), std::move(own), types)
-                 .value_or(fail_publicly(errc::outcome_unknown,
-                                         "the attempt has ended before the reply"));
-  if (got
-      || (got.error().code != errc::outcome_unknown && got.error().code != errc::sequence_reused))
+  const auto ask = [&] {
+    return request_or_defer(by, **port, *what, own, types)
+        .value_or(fail_publicly(errc::outcome_unknown, "the attempt has ended before the reply"));
+  };
+  auto got = ask();
+  // A purge empties the answers that are not read yet. The journal still has the whole outcome.
+  if (!got && (got.error().code == errc::reply_too_large || got.error().detail.empty()))
+    got = ask();
+  if (got || had_no_effect(got.error().code))
     return got;
   return end_attempt(mail::ending::crashed,
                      {got.error().code,

@@ -327,7 +327,7 @@ inline void check_types(const std::shared_ptr<const host_plan>& plan, interval d
                           if (const auto good = one.check_initial(got->value.recorded)
                                                     .and_then([&] { return one.check(got->value); })
                                                     .and_then([&](const auto&) {
-                                                      return one.check_clocks(got->value);
+                                                      return one.check_new_fields(got->value);
                                                     });
                               !good) {
                             plan->admission->on_join({errc::rejected, good.error().detail});

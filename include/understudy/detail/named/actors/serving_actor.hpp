@@ -66,6 +66,7 @@ struct open_message {
   attempt_journal journal = {};
   std::optional<decided_end> decided = {};
   std::string caller = {};
+  std::uint32_t version = 0; ///< as in `mail::timed_work`
 };
 
 /// The followers of the message that the host has given the actor.
@@ -102,13 +103,18 @@ public:
   void note_access();
 
   /// Returns `use(value)`, with the initial values in the fields that are not yet in use. A value
-  /// that `leaves` the kinds is a reply or a command.
-  template <class T, class Use> auto in_version(const T& value, bool leaves, Use use) {
+  /// that `leaves` the kinds is a reply or a command. Fields after `last` are reset too.
+  template <class T, class Use>
+  auto in_version(const T& value, bool leaves, Use use, std::uint32_t last = UINT32_MAX) {
     if constexpr (std::default_initializable<T> && wire::codable<T>)
-      if (const auto used = fields_in_use(leaves); has_later_fields(value, used))
+      if (const auto used = std::min(fields_in_use(leaves), last); has_later_fields(value, used))
         if (T older{}; note_reset(wire::detail::copy_as_of(used, value, older), list_type<T>, used))
           return use(std::as_const(older));
     return use(value);
+  }
+
+  [[nodiscard]] std::uint32_t handler_version() const {
+    return current.version > 0 ? current.version : version;
   }
 
   /// Replaces the earlier changes of that timer.

@@ -184,6 +184,7 @@ UNDERSTUDY_SEAM void serving_state::begin(const mail::timed_work& what, instant 
              what.format,
              what.read_at};
   current.caller = what.caller;
+  current.version = what.version;
   effects = mail::timed_result{{what.of}};
   effects->again = mail::retry_terms::of_run(link->number.value);
   link->type.store(type_in(*link->type_names, what), std::memory_order_relaxed);

@@ -58,7 +58,7 @@ public:
     if (!types)
       return tl::unexpected{types.error()};
     for (const auto& one : *types) // the service may have recorded the field
-      if (const auto clocks = one.types.check_clocks(nullptr).value_or(""); !clocks.empty())
+      if (const auto clocks = one.types.check_new_fields(nullptr).value_or(""); !clocks.empty())
         warn(clocks);
     kinds_version_ = terms->version;
     context_.port = shared_from_this();

@@ -48,8 +48,9 @@ struct mail_lane {
 struct held_message {
   mail::timed_work work;
   mail_lane* lane = nullptr;
-  instant aged = {};       ///< the time to which `work.age` refers
-  bool is_allowed = false; ///< it may begin without a claim
+  instant aged = {};          ///< the time to which `work.age` refers
+  bool is_allowed = false;    ///< it may begin without a claim
+  std::uint32_t taken_in = 0; ///< the version of the kinds when the host took it
 };
 
 struct ended_message {

@@ -107,7 +107,7 @@ private:
         return in_.calls.lose();
       if (!doubt->empty())
         in_.driver.warn(*doubt);
-      if (const auto clocks = one.check_clocks(got).value_or(""); !clocks.empty())
+      if (const auto clocks = one.check_new_fields(got).value_or(""); !clocks.empty())
         in_.driver.warn(clocks);
       if (one.since <= version_ && version_ < in_.terms.version)
         for (const auto& line : one.types.marked_keys(version_))

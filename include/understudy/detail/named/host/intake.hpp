@@ -93,16 +93,18 @@ private:
     };
     mark(got.reloads, &mail::timed_work::is_replaced);
     mark(got.lone_trials, &mail::timed_work::is_lone_trial);
-    const auto add_caller = [&](mail::timed_work& to) {
+    const auto complete = [&](mail::timed_work& to) {
       if (const auto found = got.callers.find(to.of.turn); found != got.callers.end())
         to.caller = found->second;
+      if (const auto found = got.versions.find(to.of.turn); found != got.versions.end())
+        to.version = found->second;
     };
-    std::ranges::for_each(got.pressed, add_caller);
+    std::ranges::for_each(got.pressed, complete);
     for (auto& one : got.first) {
-      add_caller(one);
+      complete(one);
       if (const auto found = got.followers.find(one.of.turn); found != got.followers.end())
         for (auto& follower : found->second)
-          add_caller(one.followers.emplace_back(std::move(follower)));
+          complete(one.followers.emplace_back(std::move(follower)));
     }
   }
 
@@ -280,6 +282,7 @@ private:
     one->newest = of.turn;
     what.work.format = in_.format;
     what.work.read_at = in_.known;
+    what.taken_in = in_.version;
     for (auto& follower : what.work.followers)
       follower.format = in_.format;
     life_.offer(one, std::move(what), now);

@@ -167,10 +167,11 @@ private:
     const auto reason = command_refusal(
         why.application_code.empty() ? why.detail : why.detail + " (" + why.application_code + ')');
     if (why.cause == cause::unmet_condition)
-      life_.conclude(
-          one,
-          {mail::refusal_of(own.of, public_failure(errc::rejected, why.detail)), {}, own.again},
-          now);
+      life_.conclude(one,
+                     {mail::refusal_of(own.of, caused_by(why.cause, errc::rejected, why.detail)),
+                      {},
+                      own.again},
+                     now);
     else if (lacks_version(why, own.command, in_.terms))
       life_.defer(one, reason, now);
     else

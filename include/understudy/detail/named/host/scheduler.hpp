@@ -125,6 +125,10 @@ private:
     message.work.age += passed;
     for (auto& follower : message.work.followers)
       follower.age += passed;
+    // A further run of this work meets the requests of this one. Work from before version 7 counts
+    // as having the version of that time: see `mail_store::handler_version`.
+    if (auto& work = message.work; work.version == 0)
+      work.version = work.format < 7 && in_.format >= 7 ? message.taken_in : in_.version;
     one->actor->handle(message.work, in_.version);
     return true;
   }

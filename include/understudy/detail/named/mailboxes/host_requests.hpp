@@ -57,8 +57,9 @@ struct timed_work : work {
   /// The next messages of its mailbox that may run ahead: see run_rules.hpp.
   std::vector<timed_work> followers = {};
   // The host adds the next fields.
-  std::uint32_t format = 0; ///< the version of `mailboxes`
-  log_index read_at = {};   ///< no earlier attempt has made a request after this entry
+  std::uint32_t format = 0;  ///< the version of `mailboxes`
+  log_index read_at = {};    ///< no earlier attempt has made a request after this entry
+  std::uint32_t version = 0; ///< see `named::version`. 0: the version in use
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<work&>(*this), age, failures, deferrals, is_stateless);
   }
@@ -118,11 +119,14 @@ struct take_guarded : take_full {
     std::map<turn_number, std::string> callers = {};
     std::map<turn_number, std::vector<full_work>> followers = {}; ///< only of `first`
 
+    std::map<turn_number, std::uint32_t> versions = {}; ///< of the work with a request that counts
+
     template <class Archive> void serialize(Archive& archive) {
       archive(static_cast<take_full::reply&>(*this), doubted, pauses, reloads, lone_trials,
               replaced, replaced_through, state_bytes_max, has_ended);
       if (!detail::old_replies::serialize_work(archive, *this))
         understudy::detail::added_in_protocol<13>(archive, callers, followers);
+      understudy::detail::added_in_protocol<13>(archive, versions);
     }
   };
   std::uint64_t replaced_through = UINT64_MAX; ///< a new host skips all earlier replacements

@@ -50,6 +50,7 @@ struct request_terms {
   bool may_stay = false;
   interval limit = duration_max;
   std::vector<observation> seen = {}; ///< since the attempt's previous request
+  std::uint32_t version = 0;          ///< that the handler sees, from version 7 on
 
   [[nodiscard]] std::uint64_t size() const {
     std::uint64_t sum = 0;
@@ -57,7 +58,10 @@ struct request_terms {
       sum += one.size();
     return sum;
   }
-  template <class Archive> void serialize(Archive& archive) { archive(run, may_stay, limit, seen); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(run, may_stay, limit, seen);
+    understudy::detail::added_in_protocol<13>(archive, version);
+  }
 };
 
 /// A `send_inner` with the terms of its requests. A paused name accepts such a request, but its

@@ -48,6 +48,7 @@ struct journal_step {
   handler_run met_by = {};
   bool may_stay = false;
   std::uint64_t position = 0;
+  std::uint32_t version = 0; ///< as in `request_terms`
 
   [[nodiscard]] bool counts() const { return effect != request_effect::none; }
   [[nodiscard]] bool is_open() const { return effect == request_effect::open; }
@@ -58,6 +59,7 @@ struct journal_step {
   [[nodiscard]] std::uint64_t size() const { return asker.size() + what.size(); }
   template <class Archive> void serialize(Archive& archive) {
     archive(effect, asker, id, what, deadline, met_by, may_stay, position);
+    understudy::detail::added_in_protocol<13>(archive, version);
   }
 };
 

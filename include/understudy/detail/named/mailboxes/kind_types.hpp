@@ -78,15 +78,15 @@ struct kind_types {
                       "To change those actors, start each node once with --accept-types");
   }
 
-  /// Works like `build_types::check_clocks`. A sender's record counts as none.
-  [[nodiscard]] expected<std::string> check_clocks(const mail::read_layouts::reply& got) const {
+  /// Works like `build_types::check_new_fields`. A sender's record counts as none.
+  [[nodiscard]] expected<std::string> check_new_fields(const mail::read_layouts::reply& got) const {
     const auto& recorded = got.recorded;
     const understudy::detail::recorded_layout nothing;
     const auto found = recorded.find(name);
     const bool has_record = found != recorded.end() && !layout_table::is_provisional(found->second);
-    return types.check_clocks(has_record                      ? &found->second
-                              : got.census.of(name).is_stored ? nullptr
-                                                              : &nothing);
+    return types.check_new_fields(has_record                      ? &found->second
+                                  : got.census.of(name).is_stored ? nullptr
+                                                                  : &nothing);
   }
 
   /// Returns the `layout_draft` of this kind in `version`, for a member of `machine`.

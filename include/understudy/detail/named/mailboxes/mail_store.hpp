@@ -71,12 +71,16 @@ template <class = void> struct lazy_mail_store {
 
   journal_table journal; ///< from version 6 on
 
+  /// The version of the kinds when version 7 began. The handlers of older requests have seen it.
+  std::uint32_t version_of_old_requests = 1;
+
   std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
   /// See `mail::list_void_results`. No snapshot has them, so no command may depend on them.
   cow_map<std::pair<log_index, mail::turn_number>, mail::list_void_results::item> void_results;
 
   void use_format(std::uint32_t next) {
-    format = next;
+    if (std::exchange(format, next) < 7)
+      version_of_old_requests = version;
     messages.use_format(format);
   }
 
@@ -200,6 +204,16 @@ template <class = void> struct lazy_mail_store {
   /// Returns true if a message has made a request that only its own result may leave behind.
   [[nodiscard]] bool is_bound(mail::message_number id) const {
     return !journal.of(id, &journal_step::binds).empty();
+  }
+
+  /// Returns the version that the handler of a message has seen at its first request that counts,
+  /// or 0.
+  [[nodiscard]] std::uint32_t handler_version(mail::message_number id) const {
+    const auto counting = journal.of(id, &journal_step::counts);
+    if (format < 7 || counting.empty())
+      return 0;
+    const auto seen = counting.front().second.version;
+    return seen > 0 ? seen : version_of_old_requests;
   }
 
   /// Stores the outcome of a message, if a handler has asked for it.
@@ -370,11 +384,15 @@ template <class = void> struct lazy_mail_store {
       messages.serialize_marks(archive);
       archive(journal);
     }
+    if (marked & mark_of(7))
+      archive(version_of_old_requests);
+    else if constexpr (Archive::is_loading::value)
+      version_of_old_requests = version;
     if constexpr (Archive::is_loading::value) {
       state_bytes = marked & (mark_of(format_max) - 1);
       for (auto one = format + 1; one <= format_max; ++one)
         format = marked & mark_of(one) ? one : format;
-      use_format(format);
+      messages.use_format(format);
       count_large_states();
     }
   }

@@ -222,6 +222,14 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
                                           : mail::outcome{sent.error, sent.body};
 }
 
+/// Returns true if nobody would learn that the effect of a refused message is lost. Only a caller's
+/// batch gives a message a `request`, and that caller may expect a refusal by the handler itself.
+[[nodiscard]] inline bool loses_effect(const mail_store& in, const mail::stored_message& refused,
+                                       const mail::outcome& how) {
+  return in.format >= 7 && !refused.caller && !in.inner_keys.is_open(refused.id)
+         && (refused.request == ticket{} || how.why().cause == cause::unmet_condition);
+}
+
 /// `submit` is set if the result has a command.
 inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, const applied_at& at,
                                   const result_submitter& submit = {}) {
@@ -243,7 +251,10 @@ inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, c
         && in.messages.first().at(turn).request == mail::stored_message::from_handler)
       return set_result_aside(in, turn, "another actor has sent it, and it was refused: " + reason,
                               at);
-    in.conclude(in.messages.consume(turn, at), outcome_of_refusal(in, r), request_effect::none, at);
+    const auto how = outcome_of_refusal(in, r);
+    if (loses_effect(in, in.messages.first().at(turn), how))
+      return set_result_aside(in, turn, "it has no caller, and was refused: " + reason, at);
+    in.conclude(in.messages.consume(turn, at), how, request_effect::none, at);
     return mail::verdict::done;
   }
   const bool is_cut_short = in.format >= 6 && r.again.is_cut_short();

@@ -116,6 +116,7 @@ inline void record_request(mail_store& in, const journal_table::key& which, mail
                      by.of.name, known.id, std::move(what)};
   if (terms) {
     record_seen(in, which.first, by.of.name, *terms, at);
+    added.version = in.format >= 7 ? terms->version : 0;
     if (added.is_open() && terms->limit < duration_max)
       added.deadline = at.stamp + std::max(terms->limit, interval{0});
   }

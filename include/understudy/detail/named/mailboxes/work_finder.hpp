@@ -95,6 +95,8 @@ private:
       found_.lone_trials.push_back(turn);
     if (in_.replaced.contains(name))
       found_.reloads.push_back(turn);
+    if (const auto seen = in_.handler_version(one.id); seen > 0)
+      found_.versions.emplace(turn, seen);
     to.push_back(work_of(one, {name, slot.token, turn}, is_suspect));
     to.back().is_stateless = !in_.states.contains(name);
     to.back().is_pressed = !one.caller && in_.messages.mailbox_of(name).later_callers > 0;

@@ -218,7 +218,7 @@ inline void follow(const start_plan& plan, node_options& o) {
 [[nodiscard]] inline expected<void> check_founding(node_inputs& o) {
   const recorded_layout nothing;
   const bool may_found = (o.found || o.expect > 0) && o.restore.empty();
-  const auto good = may_found ? o.types.check_clocks(&nothing) : expected<std::string>{};
+  const auto good = may_found ? o.types.check_new_fields(&nothing) : expected<std::string>{};
   if (good)
     return {};
   if (o.seeds.empty())

@@ -28,7 +28,10 @@ public:
       const auto verdicts = decode_reply<mail::finish_submitting>(reply).value().verdicts;
       for (std::size_t i = 0; i < verdicts.size(); ++i)
         if (const auto step = wire::decode<chain_step>(all->results[i].reply.view());
-            step && verdicts[i] == mail::verdict::done)
+            step
+            && (verdicts[i] == mail::verdict::done
+                || (verdicts[i] == mail::verdict::set_aside
+                    && all->results[i].how == mail::ending::refused)))
           book(*step, all->results[i].how == mail::ending::handled);
       for (const auto& one : all->results)
         if (mail::kind_in(one.of.name) == "account"
