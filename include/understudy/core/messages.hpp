@@ -292,10 +292,12 @@ struct restore_report {
   std::uint64_t number = 0; ///< counts the sender's reports, from 1
   member_id choice = {};    ///< the node that should restore; none: no node may yet
   std::uint64_t echo = 0;   ///< `number` of the newest report that the sender has from `choice`
+  bool bootstraps = false;  ///< as in `founding_report`
 
   void fields(auto visit) {
     visit(expect, self, restores, offer.backup.cluster, offer.backup.last, offer.trouble, number,
           choice, echo);
+    detail::added_in_protocol<13>(visit, bootstraps);
   }
 };
 

@@ -76,7 +76,7 @@ struct monitor_options {
   /// The program's defaults of `rules`. Another value in the cluster causes no
   /// `settings_differ` for them, unless the setting has a flag.
   settings default_rules = {};
-  /// With `found` or `expect`, the node bootstraps only at an operator's request.
+  /// With `found` or `expect`, the node bootstraps or restores only at an operator's request.
   bool awaits_bootstrap = false;
 };
 

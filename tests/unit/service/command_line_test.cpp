@@ -76,7 +76,7 @@ TEST_CASE("a founder needs no more than to be told so") {
   const auto got = read({"--found"});
   CHECK_FALSE(got.over);
   CHECK(got.options.node.found);
-  CHECK(read({"--found", "--name="}).options.node.name == "host");
+  CHECK(got.options.node.name == "host");
   CHECK_FALSE(got.options.node.network);
   CHECK(got.options.node.rules.max_voters == 5);
 }
@@ -316,6 +316,7 @@ TEST_CASE("invalid options of a port are refused by name") {
   CHECK(
       says(refused({"--found", "--http-token-file", ""}), "--http-token-file: must not be empty"));
   CHECK(says(refused_file({}, "http-token-file = ''"), "must not be empty"));
+  CHECK(says(refused({"--found", "--name="}), "--name: must not be empty"));
   CHECK(says(refused({"--found", "--http-url", "a:80"}), "--http-url must be http://HOST"));
   CHECK(says(refused({"--found", "--admin-url", "http://a"}), "need --admin"));
   CHECK(says(refused({"--found", "--http-read-token-file", "f"}), "needs --http-token-file"));

@@ -317,10 +317,9 @@ private:
   understudy::expected<void> make_way(const std::string& path, const understudy::remains& data) {
     if (!told_.replace || uses_stream())
       return {};
-    return set_aside_foreign(path, data).map([&](const std::string& aside) {
-      if (!aside.empty())
-        err_ << "nodectl: warning: "
-             << printable(path + " is not a backup of this cluster, so it is now " + aside) << '\n';
+    return set_aside_precious(path, data).map([&](const std::string& moved) {
+      if (!moved.empty())
+        err_ << "nodectl: warning: " << printable(moved) << '\n';
     });
   }
 
@@ -400,6 +399,7 @@ private:
          << "1. Stop all nodes of the old cluster.\n"
          << "2. Run node --recover " << told_.paths[best->from]
          << " --data DIR with an empty directory, or your service in place of node.\n"
+         << "   Beyond loopback, run nodectl bootstrap, or create the file bootstrap-once in DIR.\n"
          << "3. Start the other nodes with empty directories and that node as --seed.\n";
     return exit_code::done;
   }

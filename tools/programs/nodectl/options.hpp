@@ -318,7 +318,7 @@ inline void add_admin_requests(CLI::App& app, options& o, std::vector<std::strin
       add_file(command, "the new file", o);
       command.add_flag("--replace", o.replace,
                        "replace an existing FILE when the new backup is complete;\n"
-                       "the backup of another cluster is renamed");
+                       "a newer backup, or that of another cluster, is renamed");
       command.add_option("--before", o.before, "go back to before this entry of the history")
           ->type_name("ENTRY")
           ->check(complaint_about_number)

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Keeps `backup --replace` from destroying the last backup of another cluster.
+/// Keeps `backup --replace` from destroying a newer backup, or that of another cluster.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/storage/remains_image.hpp>
@@ -19,27 +19,31 @@ namespace nodectl {
   return roster ? std::to_string(roster->cluster.value) : "unknown";
 }
 
-/// Renames the file at `path`, unless it is missing, empty or a backup of the cluster of `next`.
-/// Returns its new path, or an empty text. A file that this build cannot read may be of a newer
-/// release, so it is renamed too.
+/// Renames the file at `path`, unless it is missing, empty, or a backup of the cluster of `next`
+/// that is not newer. Returns a sentence about that, or an empty text. A file that this build
+/// cannot read may be of a newer release, so it is renamed too.
 [[nodiscard]] inline understudy::expected<std::string>
-set_aside_foreign(const std::string& path, const understudy::remains& next) {
+set_aside_precious(const std::string& path, const understudy::remains& next) {
   namespace files = std::filesystem;
   std::error_code why;
   if (!files::is_regular_file(path, why) || files::is_empty(path, why))
     return std::string{};
-  const auto cluster = understudy::open_remains(path).map(cluster_in).value_or("unknown");
-  if (cluster == cluster_in(next))
+  const auto old = understudy::open_remains(path);
+  const auto cluster = old.map(cluster_in).value_or("unknown");
+  const bool is_own = old && cluster == cluster_in(next);
+  if (is_own && old->last().index <= next.last().index)
     return std::string{};
-  const auto first_choice = path + ".cluster-" + cluster;
+  const auto first_choice
+      = path
+        + (is_own ? ".entry-" + std::to_string(old->last().index.value) : ".cluster-" + cluster);
+  const std::string what = is_own ? "is a newer backup" : "is not a backup of this cluster";
   auto aside = first_choice;
   for (int copy = 2; files::exists(aside, why); ++copy)
     aside = first_choice + '.' + std::to_string(copy);
   if (files::rename(path, aside, why); why)
     return fail(understudy::errc::storage_failed,
-                "cannot rename " + path
-                    + ", which is not a backup of this cluster: " + why.message());
-  return aside;
+                "cannot rename " + path + ", which " + what + ": " + why.message());
+  return path + ' ' + what + ", so it is now " + aside;
 }
 
 } // namespace nodectl

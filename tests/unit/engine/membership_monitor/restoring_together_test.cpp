@@ -23,8 +23,9 @@ const backup_offer tuesday{{{7}, {{25}, {2}}}};
 const backup_offer no_file{};
 
 monitor_inputs inputs_of(member self, std::optional<backup_offer> file,
-                         std::vector<member_id> seeds) {
+                         std::vector<member_id> seeds, bool awaits_bootstrap) {
   monitor_inputs inputs;
+  inputs.awaits_bootstrap = awaits_bootstrap;
   inputs.self = std::move(self);
   inputs.expect = 2;
   inputs.restore = std::move(file);
@@ -35,9 +36,10 @@ monitor_inputs inputs_of(member self, std::optional<backup_offer> file,
 /// One of two expected nodes. The test delivers its reports.
 struct node {
   node(std::uint64_t id, std::string name, std::optional<backup_offer> file,
-       std::vector<member_id> seeds = {})
+       std::vector<member_id> seeds = {}, bool awaits_bootstrap = false)
       : options{std::make_shared<const monitor_inputs>(
-            inputs_of({.id = {id}, .name = std::move(name)}, std::move(file), std::move(seeds)))} {}
+            inputs_of({.id = {id}, .name = std::move(name)}, std::move(file), std::move(seeds),
+                      awaits_bootstrap))} {}
 
   /// Lets the time for one report pass.
   void step() {
@@ -103,6 +105,18 @@ TEST_CASE("the node with the smallest name restores, once, and then stops report
   b.now += 1min;
   b.step();
   CHECK(b.it.obstacle().detail.starts_with("1 of 2 expected nodes are here: b; a was chosen"));
+}
+
+TEST_CASE("nodes that await their bootstrap restore after a request at any of them") {
+  node a{1, "a", monday, {{2}}, true};
+  node b{2, "b", no_file, {{1}}, true};
+  CHECK_FALSE(b.it.release(b.seed_list));
+  talk(a, b);
+  CHECK(a.restored.empty());
+  CHECK(a.it.obstacle().detail.contains("nodectl bootstrap"));
+  REQUIRE(b.it.release(b.seed_list));
+  talk(a, b);
+  CHECK(a.restored == std::vector{monday.backup});
 }
 
 TEST_CASE("one file is enough, even if the other node lacks the option") {

@@ -126,7 +126,7 @@ public:
     if (undecided())
       return founding_.release(seeds_, now);
     if (restoring_.active())
-      return fail(errc::rejected, "the nodes restore a backup: " + restoring_.obstacle().detail);
+      return restoring_.release(seeds_);
     if (options_->expect == 0)
       return fail(errc::rejected, "this node only joins; ask a node with --found or --expect");
     return together_.active() ? together_.release(seeds_)

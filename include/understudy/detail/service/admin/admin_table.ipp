@@ -261,9 +261,9 @@ inline const admin_request rows[]{
                  .view = reply_view::journal}},
 
     {.method = "POST", .name = "bootstrap",
-     .help = "starts a new, empty cluster; fails unless all seeds reply and know no cluster",
+     .help = "starts or restores a cluster; fails unless all seeds reply and know no cluster",
      .serve = bootstrap,
-     .command = {.help = "start a new, empty cluster, once all its first nodes run",
+     .command = {.help = "start a new cluster or its restore, once all its first nodes run",
                  .sentence = "the new cluster is bootstrapped"}},
 
     {.method = "POST", .name = "leave",

@@ -98,7 +98,7 @@ UNDERSTUDY_SEAM void kept_metrics::append_to(std::vector<metric>& all) {
     return all;
   };
   return web::detail::check_description(options.admin.api, what.outline).and_then([&] {
-    return complete_data_place(options);
+    return complete_data_place(options, [&] { return what.machine().machine->kind().service; });
   });
 }
 

@@ -7,6 +7,8 @@
 /// A service with only loopback ports is a first try or a test, so it needs no option for either.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/cluster/storage/service_mark.hpp>
 #include <understudy/detail/service/http/port_checks.hpp>
 #include <understudy/service/service_options.hpp>
 
@@ -14,6 +16,7 @@
 #include <array>
 #include <cerrno>
 #include <filesystem>
+#include <functional>
 #include <string>
 
 namespace understudy::detail {
@@ -45,9 +48,27 @@ namespace understudy::detail {
   return {};
 }
 
+/// Returns a default directory of `service` beside `own` that no process holds, or an empty path.
+[[nodiscard]] inline std::filesystem::path unused_neighbor(const std::filesystem::path& own,
+                                                           const std::string& service) {
+  using storage::posix_directory;
+  const auto is_of_service
+      = [&](const auto& opened) { return opened && storage::service_in(**opened) == service; };
+  std::error_code unknown;
+  for (std::filesystem::directory_iterator next{own.parent_path(), unknown}, end; next != end;
+       next.increment(unknown))
+    if (const auto& path = next->path();
+        path.extension() == ".data"
+        && is_of_service(posix_directory::open(path.string(), storage::access::look))
+        && posix_directory::open(path.string(), storage::access::read))
+      return path;
+  return {};
+}
+
 /// Checks the options as `check_data_place` does, and completes them. Creates the default
-/// directory.
-[[nodiscard]] inline expected<void> complete_data_place(service_options& o) {
+/// directory, unless the program or the computer seems to have got another name.
+[[nodiscard]] inline expected<void>
+complete_data_place(service_options& o, const std::function<std::string()>& service) {
   if (auto good = check_data_place(o); !good || o.in_memory)
     return good;
   o.node.monitor.awaits_bootstrap = is_beyond_loopback(o);
@@ -57,6 +78,13 @@ namespace understudy::detail {
   std::ranges::replace(name, '/', '_');
   std::error_code why;
   o.node.directory = (std::filesystem::current_path(why) / name).string();
+  if ((o.node.name.empty() || o.node.name == web::host_name())
+      && !std::filesystem::exists(o.node.directory, why))
+    if (const auto unused = unused_neighbor(o.node.directory, service()); !unused.empty())
+      return fail(errc::invalid_option,
+                  "this node would start empty in " + o.node.directory + ", although "
+                      + unused.string() + " has data of this service. To use that data, set "
+                      + o.directory_option + " to it. For a new node, create " + o.node.directory);
   if (std::filesystem::create_directory(o.node.directory, why); why)
     return fail(errc::storage_failed, "cannot create " + o.node.directory + ": " + why.message()
                                           + "; set " + o.directory_option);

@@ -184,12 +184,13 @@ private:
   expected<any_node> start_node(caf::actor_system& system, exit_code& status) {
     auto made = options_.node;
     listen_to(made);
+    auto machine = application_.machine();
+    const auto& service = machine.machine->kind().service;
     if (first_life_) // afterwards the cluster exists
-      if (auto done = add_first_data(made, options_, main_.log, status); !done)
+      if (auto done = add_first_data(made, options_, service, main_.log, status); !done)
         return tl::unexpected{std::move(done.error())};
     if (made.expect > 0 && !options_.restore.empty()) // the nodes choose the node that restores
       made.restore = options_.restore;
-    auto machine = application_.machine();
     const auto started = understudy::start_node(system, std::move(made), std::move(machine));
     return started.map([](const auto& body) { return any_node{body}; });
   }

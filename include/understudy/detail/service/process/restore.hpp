@@ -46,13 +46,24 @@ namespace detail {
   return previous ? previous->from.last().index : log_index{};
 }
 
+/// Returns true if the option that names `source` may be left over from an earlier start, and the
+/// node's volume may be missing. A pipe can be read only once.
+[[nodiscard]] inline bool awaits_operator(const node_options& node, const std::string& source) {
+  std::error_code unknown;
+  return node.monitor.awaits_bootstrap && !node.directory.empty()
+         && (std::filesystem::is_regular_file(source, unknown)
+             || std::filesystem::is_directory(source, unknown))
+         && stored_index(node.directory) == log_index{};
+}
+
 } // namespace detail
 
 /// Gives a node the data with which it founds a cluster, if it does so alone. Sets `status` if that
 /// data is unusable. Fails with `cluster_mismatch` if `restore` finds a cluster that was never
 /// restored.
 [[nodiscard]] inline expected<void> add_first_data(node_options& node, const service_options& o,
-                                                   const event_log& log, exit_code& status) {
+                                                   const std::string& service, const event_log& log,
+                                                   exit_code& status) {
   const auto index = o.restore.empty() ? log_index{} : detail::stored_index(node.directory);
   if (!index)
     return tl::unexpected{index.error()};
@@ -71,13 +82,21 @@ namespace detail {
     return {};
   // At the next start, the node would mistake its new data for the data of the lost cluster.
   std::error_code unknown;
+  const auto& source = o.restore.empty() ? o.recover : o.restore;
   auto left = std::filesystem::equivalent(o.recover, node.directory, unknown)
                   ? fail(errc::invalid_option,
                          "cannot recover " + o.recover + " into the same directory; " + advice)
-                  : open_remains(o.restore.empty() ? o.recover : o.restore, node.on_loading);
+                  : open_remains(source, node.on_loading);
   if (!left)
     status = exit_code::bad_options;
-  return left.map([&](remains& data) { node.recover = std::move(data); });
+  return left.map([&](remains& data) {
+    if (check_service(data, service) && detail::awaits_operator(node, source)) {
+      node.expect = 1; // so it waits as several nodes do
+      node.restore = source;
+    } else {
+      node.recover = std::move(data);
+    }
+  });
 }
 
 } // namespace understudy::web

@@ -139,7 +139,7 @@ private:
 
   /// An unset variable in one of these options would lead to an empty cluster.
   void refuse_empty_values() {
-    for (const std::string name : {"data", "seed", "restore", "recover"})
+    for (const std::string name : {"name", "data", "seed", "restore", "recover"})
       if (source_of(name) != source::program
           && std::ranges::all_of(*written.at(table.find(our_prefix + name)).values,
                                  [](const std::string& text) { return text.empty(); }))

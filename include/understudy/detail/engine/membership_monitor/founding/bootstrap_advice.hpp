@@ -23,4 +23,14 @@ namespace understudy::detail {
               + (is_complete ? std::string{} : ". " + missing.detail)};
 }
 
+/// Returns the reason why a node waits before the restore of `backup`.
+[[nodiscard]] inline failure awaited_restore(const std::string& backup) {
+  return {errc::no_leader,
+          "this node has no data, and finds no cluster. If the backup was restored before, check "
+          "that the volume is mounted. Only to restore the backup of "
+              + backup
+              + ", run nodectl bootstrap once, or create the file bootstrap-once in the node's "
+                "directory"};
+}
+
 } // namespace understudy::detail

@@ -21,6 +21,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
+#include <understudy/detail/engine/membership_monitor/founding/bootstrap_advice.hpp>
 #include <understudy/detail/engine/membership_monitor/founding/founder_list.hpp>
 #include <understudy/options/monitor_options.hpp>
 
@@ -61,9 +62,13 @@ public:
     others_.expire(now);
     active_ = own_.expect > 0 && !view.newest.content && !entering.cluster()
               && (own_.restores || !others_.all([](const auto& r) { return !r.restores; }));
+    own_.bootstraps
+        = active_ && (own_.bootstraps || !others_.all([](const auto& r) { return !r.bootstraps; }));
     if (!active_)
       return vote_for(nullptr);
-    const auto chosen = choose(seed_list, rival);
+    auto chosen = choose(seed_list, rival);
+    if (chosen && options_->awaits_bootstrap && !own_.bootstraps)
+      chosen = tl::unexpected{detail::awaited_restore(describe((*chosen)->offer.backup))};
     vote_for(chosen.value_or(nullptr));
     obstacle_ = chosen ? failure{errc::no_leader, awaited_ + " is about to restore the backup"}
                        : chosen.error();
@@ -72,6 +77,11 @@ public:
       return win(out);
     report(seed_list, now, out);
     out.wake(next_);
+  }
+
+  /// Takes an operator's request. Fails unless all expected nodes are here, with a usable backup.
+  [[nodiscard]] expected<void> release(const seeds& seed_list) {
+    return choose(seed_list, {}).map([&](const restore_report*) { own_.bootstraps = true; });
   }
 
   /// Returns true while the node waits for a restore.
