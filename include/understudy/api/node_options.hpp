@@ -108,13 +108,14 @@ struct node_options {
   bool listener = false;
   /// The profile whose times these options have. `set_timing` records it.
   understudy::timing times_of = timing::standard;
-  /// The node and its named actors run although their types differ from the recorded ones. Once all
+  /// The digest of a build, as its error prints it. It cannot be a constant of that build. That
+  /// build and its named actors run although their types differ from the recorded ones. Once all
   /// members have this option and the same types, the cluster records those. See
   /// docs/developing/evolving.md.
-  bool accept_types = false;
-  /// The node runs although it replays its log or a backup with other replies than their callers
-  /// got. Use it for one start. See docs/operating/rescue.md.
-  bool accept_replay = false;
+  std::string accept_types = {};
+  /// The digest of a build that runs although it replays its log or a backup with other replies
+  /// than their callers got. Use it for one start. See docs/operating/rescue.md.
+  std::string accept_replay = {};
 };
 
 /// Selects a profile, and writes its times now. Each time that you write afterwards stays, even if

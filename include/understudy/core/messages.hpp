@@ -28,6 +28,7 @@
 #include <understudy/detail/base/core/tools/flat_variant.hpp>
 #include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
 
 #include <array>
 #include <cstddef>
@@ -478,8 +479,12 @@ struct members_reply {
   cluster_id cluster = {};
   log_index index = {}; ///< of that configuration
   std::vector<member_place> members = {};
+  detail::struct_marks marks = {}; ///< of that configuration's layout
 
-  void fields(auto visit) { visit(cluster, index, members); }
+  void fields(auto visit) {
+    visit(cluster, index, members);
+    detail::added_in_protocol<13>(visit, marks.version, marks.newest);
+  }
 };
 
 // -- the table -----------------------------------------------------------------------------------

@@ -431,8 +431,8 @@ public:
     return own_->link->is_sole();
   }
 
-  /// Returns the version of the kinds that is in use. With `service_version`, the host resets
-  /// the fields of later versions. Otherwise set none of them.
+  /// Returns the version of the kinds that is in use. With `service_version`, the host follows
+  /// the `early_value` of each later field. Otherwise set none of them.
   ///
   /// After a request with an effect, all further attempts of the message get the same version.
   [[nodiscard]] std::uint32_t version() const { return own_->handler_version(); }

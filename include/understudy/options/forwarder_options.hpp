@@ -103,7 +103,7 @@ struct client_options {
   /// Set it to false if the client cannot reach the addresses in the roster.
   bool follow_members = true;
   call_options calls = {};
-  bool accept_types = false; ///< as in `node_options`, for the named actors of this client
+  std::string accept_types = {}; ///< as in `node_options`, for the named actors of this client
 };
 
 namespace detail {

@@ -19,14 +19,31 @@
 
 namespace understudy {
 
+/// The fate of a value that a handler gives to an added field before the switch. In a service
+/// with one version, each mark in the types of a kind needs one of the two rules during its update.
+enum class early_value : std::uint8_t { unstated, may_drop, must_wait };
+
+/// The field keeps its initial value, and the rest of the handler's result commits.
+inline constexpr early_value may_drop = early_value::may_drop;
+/// The result is discarded, and the message runs again until the switch.
+inline constexpr early_value must_wait = early_value::must_wait;
+
 namespace wire {
+
+namespace detail {
+/// For the archives of this thread, the fields with `may_drop` exist only up to this version.
+inline thread_local std::uint32_t droppable_fields_max = UINT32_MAX;
+} // namespace detail
 
 /// References to the fields that `Version` has added.
 template <std::uint32_t Version, class... Fields> struct added_fields {
   std::tuple<Fields&...> fields;
+  early_value rule = {};
 
   /// Archives without versions, such as cereal's JSON archives, receive all fields.
   template <class Archive> void serialize(Archive& archive) {
+    if (rule == may_drop && Version > detail::droppable_fields_max)
+      return;
     auto* target = &archive;
     if constexpr (requires { archive.archive_for(Version); })
       target = archive.archive_for(Version);
@@ -38,11 +55,11 @@ template <std::uint32_t Version, class... Fields> struct added_fields {
 } // namespace wire
 
 /// Marks fields that exist from `Version` of the state machine on. Pass the result to the archive.
-template <std::uint32_t Version, class... Fields>
+template <std::uint32_t Version, early_value Rule = early_value::unstated, class... Fields>
 [[nodiscard]] wire::added_fields<Version, Fields...> added_in(Fields&... fields) {
   static_assert(Version >= 2, "the first version is 1, so added fields begin with added_in<2>");
   static_assert(sizeof...(Fields) > 0, "added_in needs at least one field");
-  return {{fields...}};
+  return {{fields...}, Rule};
 }
 
 } // namespace understudy

@@ -20,9 +20,10 @@ namespace wire {
 
 template <std::size_t Count> struct unstored_fields {
   std::array<const void*, Count> addresses;
+  std::array<std::size_t, Count> sizes;
   template <class Archive> void serialize([[maybe_unused]] Archive& archive) {
-    if constexpr (requires { archive.note_unstored(addresses); })
-      archive.note_unstored(addresses);
+    if constexpr (requires { archive.note_unstored(addresses, sizes); })
+      archive.note_unstored(addresses, sizes);
   }
 };
 
@@ -32,7 +33,11 @@ template <std::size_t Count> struct unstored_fields {
 /// the archive. The mark takes no bytes.
 template <class... Fields>
 [[nodiscard]] wire::unstored_fields<sizeof...(Fields)> not_stored(const Fields&... fields) {
-  return {{std::addressof(fields)...}};
+  return {{std::addressof(fields)...}, {sizeof(Fields)...}}; // NOLINT(bugprone-sizeof-expression)
 }
+
+/// Specialize it as true for a class that you cannot edit, if its `serialize` leaves out fields on
+/// purpose.
+template <class T> inline constexpr bool omits_fields = false;
 
 } // namespace understudy

@@ -26,22 +26,23 @@
 namespace understudy {
 
 /// Marks fields of a struct without a `serialize`, as `added_in` does. Each version precedes its
-/// fields: `using added = added_fields<2, &item::supplier, &item::price, 3, &item::note>`.
+/// fields: `using added = added_fields<2, &item::supplier, &item::price, 3, &item::note>`. A rule
+/// such as `may_drop` holds for the next fields of its version.
 template <std::uint32_t Version, auto... Fields> struct added_fields {
   static_assert(Version >= 2, "the first version is 1, so added fields begin with version 2");
 
-  /// Internal: returns the version of the field at `address` within `whole`.
-  [[nodiscard]] static constexpr std::uint32_t version_at(const auto& whole, const void* address) {
-    std::uint32_t version = Version;
+  /// Internal: returns the version and the rule of the field at `address` within `whole`.
+  [[nodiscard]] static constexpr auto mark_at(const auto& whole, const void* address) {
+    std::pair found{Version, early_value::unstated};
     const auto is_there = [&]<class Mark>(Mark one) {
-      if constexpr (std::is_member_object_pointer_v<Mark>) {
+      if constexpr (std::is_member_object_pointer_v<Mark>)
         return __builtin_addressof(whole.*one) == address;
-      } else {
-        version = static_cast<std::uint32_t>(one);
-        return false;
-      }
+      else if constexpr (std::is_same_v<Mark, early_value>)
+        return found.second = one, false;
+      else
+        return found = {static_cast<std::uint32_t>(one), early_value::unstated}, false;
     };
-    return (is_there(Fields) || ...) ? version : 1;
+    return (is_there(Fields) || ...) ? found : decltype(found){1, early_value::unstated};
   }
 };
 
@@ -64,14 +65,14 @@ concept plain_struct = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_
                        && is_application_type<std::remove_const_t<T>>();
 
 template <class T>
-concept marks_added_fields = requires(const T& whole) { T::added::version_at(whole, nullptr); };
+concept marks_added_fields = requires(const T& whole) { T::added::mark_at(whole, nullptr); };
 
 template <class T, std::size_t Position> void pass_field(auto& archive, auto& field) {
-  constexpr auto since = T::added::version_at(specimen<T>.value, field_places<T>[Position].address);
-  if constexpr (since == 1)
+  constexpr auto mark = T::added::mark_at(specimen<T>.value, field_places<T>[Position].address);
+  if constexpr (mark.first == 1)
     archive(field);
   else
-    archive(added_in<since>(field));
+    archive(added_in<mark.first, mark.second>(field));
 }
 
 template <class T, std::size_t... Positions>

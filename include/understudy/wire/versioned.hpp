@@ -73,13 +73,12 @@ UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_
 /// True once this process has skipped a layer.
 inline std::atomic<bool> has_skipped_layers = false;
 
-/// Reads `value` from `data`, whose last `layers_bytes` are the map. Throws `malformed`. Returns
-/// the version of a layer that it has skipped, or 0.
-UNDERSTUDY_SEAM std::uint32_t read_with_layers(std::span<const std::byte> data,
-                                               std::size_t layers_bytes, value_reader value);
+/// Reads `value` from `data`, whose last `layers_bytes` are the map. Throws `malformed`.
+UNDERSTUDY_SEAM skipped_layers read_with_layers(std::span<const std::byte> data,
+                                                std::size_t layers_bytes, value_reader value);
 
 // See wire/partial_types.hpp.
-UNDERSTUDY_SEAM void note_partial(value_writer value, std::uint32_t skipped);
+UNDERSTUDY_SEAM void note_partial(value_writer value, skipped_layers skipped);
 UNDERSTUDY_SEAM void refuse_partial(value_writer value);
 
 /// Throws `malformed` if a caller's command or message could erase fields that its build lacks.
@@ -155,6 +154,16 @@ template <codable T>
   }
 }
 
+/// Acts as `oldest_version_for`, but ignores the fields with `may_drop` after the version `used`.
+template <codable T>
+[[nodiscard]] std::uint32_t version_to_await(const T& value, std::uint32_t used) {
+  struct scope {
+    std::uint32_t outer;
+    ~scope() { droppable_fields_max = outer; }
+  } const hiding{std::exchange(droppable_fields_max, used)};
+  return oldest_version_for(value);
+}
+
 /// Gives `older`, a new value, the fields of `value` up to `version`. Fails if two keys then merge.
 template <codable T>
 [[nodiscard]] expected<void> copy_as_of(std::uint32_t version, const T& value, T& older) {
@@ -186,7 +195,7 @@ template <codable T>
     if (const auto skipped
         = detail::read_with_layers(data, archive.take(archive.left()).size(),
                                    detail::value_reader{std::addressof(*result)});
-        skipped > 0 && !adds_all_layers)
+        skipped.first > 0 && !adds_all_layers)
       detail::note_partial(detail::value_writer{std::addressof(*result)}, skipped);
   });
   if (!done)

@@ -136,7 +136,7 @@ namespace v2 {
 struct ticket {
   std::string user;
   std::string note;
-  using added = us::added_fields<2, &ticket::note>;
+  using added = us::added_fields<2, us::may_drop, &ticket::note>;
 };
 using seat = with<ticket>::seat<>;
 using shop = with<ticket>::shop<us::service_version<2>>;
@@ -181,7 +181,7 @@ struct ticket {
   std::string user;
   std::string note;
   std::string gate;
-  using added = us::added_fields<4, &ticket::note, 5, &ticket::gate>;
+  using added = us::added_fields<4, &ticket::note, 5, us::may_drop, &ticket::gate>;
 };
 template <class... Rows> using table = us::service_version<5, Rows..., us::one_version_from<5>>;
 using seat = with<ticket>::seat<>;

@@ -41,7 +41,7 @@ struct add {
   using reply = int;
   int cents = 1;
   int tip = 0;
-  using added = added_fields<2, &add::tip>;
+  using added = added_fields<2, may_drop, &add::tip>;
 };
 struct add_slowly {
   using reply = int;

@@ -54,7 +54,7 @@ struct marked : first {
   struct place {
     int city = 0;
     int floor = 0;
-    using added = added_fields<2, &place::floor>;
+    using added = added_fields<2, understudy::may_drop, &place::floor>;
   };
 };
 struct draft : first {

@@ -13,6 +13,7 @@
 #include "support/eventually.hpp"
 #include "unit/structures/leases/support/small_cluster.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <concepts>
@@ -37,7 +38,7 @@ struct wallet {
     using reply = int;
     int cents = 0;
     int fee = 0;
-    using added = added_fields<2, &debit::fee>;
+    using added = added_fields<2, may_drop, &debit::fee>;
   };
   using messages = commands<debit>;
   int handle(debit what, const named<wallet>& me) {
@@ -78,11 +79,41 @@ struct purchase {
   std::string result;
 };
 
+/// Version 2 moves a part of each large deposit into a new field.
+template <early_value Rule> struct account {
+  static constexpr std::string_view kind_name = "account";
+  struct deposit {
+    int cents = 0;
+    int bonus = 0;
+    using added = added_fields<2, must_wait, &deposit::bonus>;
+  };
+  struct reward {};
+  using messages = commands<deposit, reward>;
+
+  void handle(deposit what) {
+    const int part = what.cents > 100 ? 100 : 0;
+    cents += what.cents + what.bonus - part;
+    saved += part;
+    ++deposits;
+  }
+  static void handle(reward, const named<account>& me) { me.send("bob", deposit{0, 7}); }
+
+  int cents = 0;
+  int saved = 0;
+  int deposits = 0;
+  template <class Archive> void serialize(Archive& archive) {
+    archive(cents, added_in<2, Rule>(saved), added_in<2, may_drop>(deposits));
+  }
+};
+using patient_account = account<must_wait>;
+using vague_account = account<early_value::unstated>;
+
 } // namespace lost_effects_test
 
 UNDERSTUDY_MESSAGES_OF(lost_effects_test_messages, lost_effects_test::shop,
                        understudy::structures::mailboxes, lost_effects_test::wallet,
-                       lost_effects_test::purchase)
+                       lost_effects_test::purchase, lost_effects_test::patient_account,
+                       lost_effects_test::vague_account)
 
 namespace lost_effects_test {
 
@@ -134,6 +165,63 @@ TEST_CASE("a purchase that has paid keeps its version through the switch, and th
   CHECK(bench.aside().value().empty());
   CHECK(bench.state<purchase>("paid").value().result == "10");
   CHECK(bench.state<purchase>("next").value().result == "21");
+}
+
+TEST_CASE("a message that sets a field with must_wait waits for the switch, and others do not") {
+  testing::actor_bench bench;
+  REQUIRE(bench.begin_update());
+  REQUIRE(bench.host({kind<patient_account>()}, {.service_version = 2}));
+  REQUIRE(bench.send<patient_account>("ann", patient_account::deposit{30}));
+  REQUIRE(bench.send<patient_account>("ann", patient_account::deposit{500}));
+  REQUIRE(bench.send<patient_account>("cy", patient_account::reward{}));
+  REQUIRE(bench.advance(1min));
+  CHECK(bench.state<patient_account>("ann").value().cents == 30);
+  CHECK(bench.state<patient_account>("bob").value().cents == 0);
+  CHECK(std::ranges::any_of(bench.warnings(), [](const std::string& line) {
+    return line.contains("so its message waits");
+  }));
+
+  REQUIRE(bench.finish_update());
+  REQUIRE(bench.advance(10s));
+  const auto ann = bench.state<patient_account>("ann").value();
+  CHECK(ann.cents == 430);
+  CHECK(ann.saved == 100);
+  CHECK(ann.deposits == 1);
+  CHECK(bench.state<patient_account>("bob").value().cents == 7);
+  CHECK(bench.aside().value().empty());
+}
+
+struct extras {
+  int note = 0;
+  int cents = 0;
+  using added = added_fields<3, may_drop, &extras::note, must_wait, &extras::cents>;
+};
+struct basket {
+  int count = 0;
+  extras more = {};
+  using added = added_fields<2, may_drop, &basket::more>;
+};
+
+TEST_CASE("a field with must_wait waits even within an older field with may_drop") {
+  CHECK(wire::detail::version_to_await(basket{1, {5, 0}}, 2) <= 2);
+  CHECK(wire::detail::version_to_await(basket{1, {0, 5}}, 2) == 3);
+}
+
+TEST_CASE("the bench refuses a mark without a rule, but only before the switch") {
+  testing::actor_bench updating;
+  REQUIRE(updating.begin_update());
+  const auto refused = updating.host({kind<vague_account>()}, {.service_version = 2});
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().detail.contains("saved"));
+  CHECK(testing::actor_bench{}.host({kind<vague_account>()}, {.service_version = 2}));
+}
+
+TEST_CASE_FIXTURE(small_cluster<mailboxes>, "a host whose mark has no rule stops the rollout") {
+  REQUIRE(got(first.submit(mail::join{{1}, 1h, 1}))); // an old host
+  const auto host
+      = spawn_host(system, first, {kind<vague_account>()}, {.service_version = 2}).value();
+  CHECK(eventually([&] { return first.body().guests->obstacle().contains("must_wait"); }));
+  CHECK(got(first.query(mail::get_usage{})).value().hosts == 1);
 }
 
 /// Keeps the senders of its node from reading their answers.

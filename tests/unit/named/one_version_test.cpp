@@ -22,7 +22,7 @@ struct pass {
   using reply = int;
   int seat = 0;
   int note = 0;
-  using added = added_fields<2, &pass::note>;
+  using added = added_fields<2, may_drop, &pass::note>;
   friend auto operator<=>(const pass&, const pass&) = default;
 };
 

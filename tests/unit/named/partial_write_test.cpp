@@ -5,8 +5,10 @@
 
 #include <doctest/doctest.h>
 
+#include "support/eventually.hpp"
 #include "unit/structures/leases/support/small_cluster.hpp"
 
+#include <cstdint>
 #include <string_view>
 
 namespace partial_write_test {
@@ -31,6 +33,45 @@ struct board {
   using messages = commands<pin>;
 };
 
+struct ticket_id {
+  int number = 0;
+};
+
+/// The builds differ in their ticket, which has the same name in both.
+struct old_build {
+  struct ticket {
+    ticket_id id;
+  };
+  static constexpr std::uint32_t version = 1;
+};
+struct new_build {
+  struct ticket {
+    ticket_id id;
+    int note = 3;
+    using added = added_fields<2, &ticket::note>;
+  };
+  static constexpr std::uint32_t version = 2;
+};
+
+template <class Build> struct desk {
+  static constexpr std::string_view service_name = "desk";
+  using versions = service_version<Build::version>;
+  struct cancel {
+    using reply = int;
+    ticket_id id;
+  };
+  struct replace {
+    using reply = int;
+    Build::ticket with;
+  };
+  using commands = understudy::commands<cancel, replace>;
+  static int apply(const cancel& what) { return what.id.number; }
+  int apply(const replace& what) { return (held = what.with).id.number; }
+  Build::ticket held;
+};
+using old_desk = desk<old_build>;
+using new_desk = desk<new_build>;
+
 using note_map = understudy::structures::map<int, old_note>;
 struct notes : as_member<1, note_map> {};
 struct boards : as_member<2, mailboxes> {};
@@ -39,7 +80,7 @@ struct office : combined<office, notes, boards> {};
 } // namespace partial_write_test
 
 UNDERSTUDY_MESSAGES_OF(partial_write_test_messages, partial_write_test::office,
-                       partial_write_test::board)
+                       partial_write_test::board, partial_write_test::new_desk)
 
 namespace partial_write_test {
 
@@ -57,6 +98,16 @@ TEST_CASE_FIXTURE(small_cluster<office>,
 
   CHECK(got(client.member<notes>().query(note_map::get{1})).value().value().value.text == 5);
   CHECK(got(client.member<boards>().query(mailboxes::get_usage{})).value().waiting == 1);
+}
+
+TEST_CASE_FIXTURE(small_cluster<new_desk>,
+                  "a client can send a struct that has lost no field, even from a partial reply") {
+  const auto client = add_client();
+  const auto newer = wire::encode_layered(new_build::ticket{{7}});
+  const auto read = wire::decode_layered<old_build::ticket>(newer.view(), "reply").value();
+  CHECK(
+      test_support::eventually([&] { return got(client.submit(new_desk::cancel{read.id})) == 7; }));
+  CHECK_THROWS_AS(wire::detail::check_whole(old_desk::replace{read}), wire::malformed);
 }
 
 } // namespace partial_write_test

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/named.hpp>
 #include <understudy/named/bench.hpp>
 #include <understudy/structures/combined.hpp>
@@ -108,10 +109,11 @@ struct scene {
   }
 
   template <class M> node<M> start(bool accept_types = false) {
-    return spawn_node<M>(system, {.name = "a",
-                                  .found = true,
-                                  .directory = files.make("a"),
-                                  .accept_types = accept_types})
+    return spawn_node<M>(system,
+                         {.name = "a",
+                          .found = true,
+                          .directory = files.make("a"),
+                          .accept_types = accept_types ? understudy::detail::build_digest() : ""})
         .value();
   }
 

@@ -51,14 +51,14 @@ struct second {
   struct ticket {
     int row = 0;
     int note = 0;
-    using added = added_fields<2, &ticket::note>;
+    using added = added_fields<2, may_drop, &ticket::note>;
   };
 };
 struct other_draft {
   struct ticket {
     int row = 0;
     int gate = 0;
-    using added = added_fields<2, &ticket::gate>;
+    using added = added_fields<2, may_drop, &ticket::gate>;
     friend auto operator<=>(const ticket&, const ticket&) = default;
   };
 };

@@ -218,6 +218,46 @@ TEST_CASE("a time of steady_clock is refused in a new field, and has a warning i
   CHECK(build<login<std::chrono::sys_seconds>>().check_new_fields(&nothing) == "");
 }
 
+enum class treatment : std::uint8_t { stored, forgotten, excused, foreign };
+
+/// A small `Number` lies where the class would otherwise have padding.
+template <class Number, treatment How> class purse {
+public:
+  template <class Archive> void serialize(Archive& archive) {
+    archive(is_open_, not_stored(cache_), owner_);
+    if constexpr (How == treatment::stored)
+      archive(cents_);
+    if constexpr (How == treatment::excused)
+      archive(not_stored(cents_));
+  }
+
+private:
+  bool is_open_ = false;
+  char cache_ = 0;
+  [[maybe_unused]] Number cents_ = {};
+  [[maybe_unused]] std::less<> order_;
+  std::string owner_;
+};
+
+} // namespace layout_test
+
+template <class Number>
+inline constexpr bool
+    understudy::omits_fields<layout_test::purse<Number, layout_test::treatment::foreign>>
+    = true;
+
+namespace layout_test {
+
+TEST_CASE_TEMPLATE("a private field that serialize leaves out is refused, unless that is marked",
+                   Number, char, std::int32_t, std::int64_t, std::string) {
+  CHECK(build<purse<Number, treatment::stored>>().check_own());
+  CHECK(build<purse<Number, treatment::excused>>().check_own());
+  CHECK(build<purse<Number, treatment::foreign>>().check_own());
+  const auto lost = build<std::vector<purse<Number, treatment::forgotten>>>().check_own();
+  REQUIRE_FALSE(lost);
+  CHECK(lost.error().detail.contains("leaves out the field at byte"));
+}
+
 TEST_CASE("an inherited serialize is refused only if it loses fields") {
   CHECK_FALSE(build<refund>().check_own());
   CHECK(build<audit>().check_own());

@@ -368,6 +368,20 @@ TEST_CASE("the fields of version 13 keep their bytes") {
   check_golden("version_13_service.txt", std::vector{encode(service_report{"stock", {1, 2}}, 13)});
 }
 
+TEST_CASE("only version 13 carries the marks of structs, and the request for a restore") {
+  const members_reply sent{.marks = {2, {{"ticket", 2}}}};
+  const auto marks_in = [&](std::uint32_t version) {
+    return decode(encode(sent, version), version).value().get<members_reply>().marks;
+  };
+  CHECK(marks_in(13).version == 2);
+  CHECK(marks_in(13).newest == sent.marks.newest);
+  CHECK(marks_in(12).newest.empty());
+  CHECK(decode(encode(restore_report{.self = {.id = {1}}, .bootstraps = true}, 13), 13)
+            .value()
+            .get<restore_report>()
+            .bootstraps);
+}
+
 TEST_CASE("no value is lost on a connection of either version") {
   auto all = protocol_samples::all();
   all.append_range(protocol_samples::of_version_13());

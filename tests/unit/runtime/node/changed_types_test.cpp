@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>
@@ -126,7 +127,11 @@ TEST_CASE_FIXTURE(scene, "a build that an operator has accepted becomes the reco
   const auto before = recorded();
   stop_all();
   auto accepting = durable("a");
-  accepting.accept_types = true;
+  accepting.accept_types = "b1"; // left from an earlier build
+  const auto refused = start(builds::port<builds::swapped_fields>, accepting);
+  REQUIRE_FALSE(refused);
+  accepting.accept_types = understudy::detail::build_digest();
+  CHECK(refused.error().detail.contains(accepting.accept_types));
   REQUIRE(start(builds::port<builds::swapped_fields>, accepting));
   while (recorded() == before)
     buy(running.back());

@@ -123,7 +123,9 @@ template <class Edit, class Version = unstated> struct till : Version {
   void end_session(understudy::session_id, const understudy::applied_at&)
     requires Edit::ends_sessions
   {}
-  template <class Archive> void serialize(Archive& archive) { archive(items, level, last); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(items, level, last, understudy::not_stored(this->version));
+  }
 
   std::vector<typename Edit::item> items;
   typename Edit::grade level = {};

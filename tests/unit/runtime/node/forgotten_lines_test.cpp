@@ -3,6 +3,7 @@
 // Each change of docs/reference/versions.md, done right and with each of its lines forgotten. All
 // builds have another type name, so they also show that `service_name` allows a renaming.
 
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>
@@ -246,7 +247,7 @@ TEST_CASE_FIXTURE(scene, "a new version with a member without its row neither st
   };
   CHECK(running.emplace_back(body.value()).wait_until(is_refused, patience));
   CHECK(restart(grown).error().detail.find("`adds_member<2, extra>`") != std::string::npos);
-  CHECK(buy_at(restart(grown, {.accept_types = true})) == 2);
+  CHECK(buy_at(restart(grown, {.accept_types = understudy::detail::build_digest()})) == 2);
 }
 
 TEST_CASE_FIXTURE(scene, "a changed rule stops the node before any snapshot") {
@@ -255,14 +256,17 @@ TEST_CASE_FIXTURE(scene, "a changed rule stops the node before any snapshot") {
   options.core.snapshot_after_bytes = 1'000;
   for (restart(port<shop<first>>).value(); buy_at(running.back()) < 40;) {
   }
-  CHECK(restart(changed, options).error().detail.find("--accept-replay") != std::string::npos);
+  options.accept_replay = "b1"; // left from an earlier build
+  CHECK(restart(changed, options)
+            .error()
+            .detail.contains("--accept-replay " + understudy::detail::build_digest()));
   CHECK(running.back().snapshot_now().get().error().code == us::errc::machine_stopped);
   CHECK(running.back().status().measures.snapshots() == 0);
   SUBCASE("so the previous build repairs it") {
     CHECK(buy_at(restart(port<shop<first>>)) == 41);
   }
   SUBCASE("unless one start accepts the replay") {
-    CHECK(buy_at(restart(changed, {.accept_replay = true})) == 82);
+    CHECK(buy_at(restart(changed, {.accept_replay = understudy::detail::build_digest()})) == 82);
     CHECK(buy_at(restart(changed)) == 84);
   }
 }
@@ -288,7 +292,7 @@ TEST_CASE_FIXTURE(scene, "the status says that a version has no record") {
   };
   const auto a = start(port<shop<second, till<command<2>>>>, durable("b")).value();
   auto other = durable("c");
-  other.accept_types = true;
+  other.accept_types = understudy::detail::build_digest();
   REQUIRE(start(port<shop<second, till<rule<2>>>>, other));
   REQUIRE(old.leave().get());
   REQUIRE(a.use_machine_version(2).get());

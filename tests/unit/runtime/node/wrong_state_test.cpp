@@ -2,6 +2,7 @@
 //
 // Nodes whose state contradicts the replies that callers got, or the states of other members.
 
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>
@@ -62,7 +63,10 @@ struct office {
 
 struct timed_office : office {
   std::chrono::steady_clock::time_point opened;
-  template <class Archive> void serialize(Archive& archive) { archive(opened); }
+  template <class Archive> void serialize(Archive& archive) {
+    office::serialize(archive);
+    archive(opened);
+  }
 };
 
 } // namespace wrong_state_test
@@ -154,12 +158,14 @@ TEST_CASE_FIXTURE(fixture, "a rolling update with accept_replay stops no member"
   start_all({{}, {}, {}});
   for (std::size_t place = 0; place < 3; ++place) {
     REQUIRE(nodes[place].submit(office::sell{1}, patience).get());
-    REQUIRE(start(place, {.bonus = 1}, {.accept_replay = true}).wait_until(is_ready, patience));
+    REQUIRE(start(place, {.bonus = 1}, {.accept_replay = understudy::detail::build_digest()})
+                .wait_until(is_ready, patience));
   }
   REQUIRE(nodes[0].submit(office::sell{1}, patience).get() == 5);
   REQUIRE(start(0, {.bonus = 1}).wait_until(is_ready, patience));
   REQUIRE(start(1, {.bonus = 1}).wait_until(is_ready, patience));
-  REQUIRE(start(2, {.bonus = 2}, {.accept_replay = true}).wait_until(is_ready, patience));
+  REQUIRE(start(2, {.bonus = 2}, {.accept_replay = understudy::detail::build_digest()})
+              .wait_until(is_ready, patience));
   // Without the option, the members compare again.
   start(2, {.bonus = 2});
   REQUIRE(nodes[0].submit(office::sell{1}, patience).get());
@@ -177,7 +183,7 @@ TEST_CASE_FIXTURE(fixture, "a build with other replies restores no backup, unles
     return spawn_node<office>(system,
                               {.name = "new",
                                .recover = decode_remains(file.view()).value(),
-                               .accept_replay = accepts},
+                               .accept_replay = accepts ? understudy::detail::build_digest() : ""},
                               build)
         .map([&](const node<office>& made) { nodes.push_back(made); });
   };

@@ -103,7 +103,7 @@ template <class Structure, class Model> struct modeled : testing::tally {
   }
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(counts, steps, structure, model);
+    archive(counts, steps, structure, model, not_stored(broken, seen_by, reports_changes));
   }
 
   Structure structure = {};

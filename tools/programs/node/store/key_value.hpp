@@ -226,6 +226,8 @@ struct key_value : table_checks {
     archive(rows_);
     if (rows_.version() >= enter_line::since)
       archive(lines_);
+    else
+      archive(understudy::not_stored(lines_));
   }
 
 private:

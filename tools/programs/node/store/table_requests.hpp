@@ -40,6 +40,8 @@ struct table_requests {
       // Clients of table versions 1 and 2 refuse a reply with added fields.
       if (Archive::is_loading::value || !moves.handed.empty() || !moves.dismissed.empty())
         archive(understudy::added_in<4>(moves));
+      else
+        archive(understudy::not_stored(moves));
     }
   };
 

@@ -124,6 +124,12 @@ inline constexpr std::size_t step_bytes = std::size_t{64} << 10;
 /// The layer of a protocol version has this number plus that version.
 inline constexpr std::uint32_t protocol_layers = std::uint32_t{1} << 31;
 
+/// The oldest and the newest version of the application's layers that a reader has skipped, or 0.
+struct skipped_layers {
+  std::uint32_t first = 0;
+  std::uint32_t last = 0;
+};
+
 /// Holds a separate archive for the added fields of each version.
 template <class Archive> class layers {
 public:
@@ -334,9 +340,9 @@ public:
 
   /// Internal: passes all further values to `to`. See wire/shape.hpp.
   void trace(detail::tracer& to) { tracer_ = &to; }
-  void note_unstored(std::span<const void* const> fields) {
+  void note_unstored(std::span<const void* const> fields, std::span<const std::size_t> sizes) {
     if (tracer_)
-      tracer_->excuse(fields);
+      tracer_->excuse(fields, sizes);
   }
 
   /// Makes space for `size` more bytes.

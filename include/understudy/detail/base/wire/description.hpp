@@ -7,6 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/plain_name.hpp>
 #include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/versioned.hpp>
 
@@ -108,9 +109,6 @@ struct description {
 };
 
 using shared_description = std::shared_ptr<const description>;
-
-/// Returns the name of a type without its scopes and its template arguments.
-[[nodiscard]] UNDERSTUDY_SEAM std::string plain_name(const std::type_info& type);
 
 /// Returns the name of each argument in a result of `spelled`.
 [[nodiscard]] UNDERSTUDY_SEAM std::vector<std::string> names_in(std::string_view spelling);

@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <map>
 #include <memory>
 #include <string>
@@ -64,8 +65,11 @@ struct build_types {
   /// text. Without `stored`, the data is older than any record.
   [[nodiscard]] expected<std::string> check_new_fields(const recorded_layout* stored) const;
 
-  /// Returns each added field as `type::field`, by its version. Leaves out the queries of a kind.
-  [[nodiscard]] std::multimap<std::uint32_t, std::string> marks() const;
+  /// Returns each added field as `type::field`, by its version. Leaves out the queries of a kind,
+  /// and the marks without one of `rules`.
+  [[nodiscard]] std::multimap<std::uint32_t, std::string>
+  marks(std::initializer_list<early_value> rules
+        = {early_value::unstated, may_drop, must_wait}) const;
 
   /// Returns a warning for each field whose value gets lost, through its `serialize` or its mark.
   [[nodiscard]] std::vector<std::string> omitted_fields() const;
@@ -79,6 +83,13 @@ struct build_types {
 
 /// Takes the layout of a state machine. The result is empty unless `record_in` has made it.
 [[nodiscard]] UNDERSTUDY_SEAM command_counts commands_in(const recorded_layout& of);
+
+/// The result is empty for version 1, which has no added fields.
+[[nodiscard]] UNDERSTUDY_SEAM understudy::detail::struct_marks
+struct_marks_in(const recorded_layout& of);
+
+/// Tells `check_whole` which structs have which added fields. Thread-safe.
+UNDERSTUDY_SEAM void note_struct_marks(const understudy::detail::struct_marks& recorded);
 
 /// Returns the types of a state machine, which is in its initial state.
 [[nodiscard]] inline build_types types_of(const machine_port& blank, bool overrides = false) {

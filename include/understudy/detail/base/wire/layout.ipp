@@ -7,10 +7,12 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/detail/base/core/tools/deep_stack.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/base/wire/layout_comparison.hpp>
 #include <understudy/detail/base/wire/layout_tracer.hpp>
 #include <understudy/detail/base/wire/layout_tree.hpp>
+#include <understudy/detail/base/wire/partial_types.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
@@ -112,6 +114,17 @@ compare_with(const build_types& own, const recorded_layout& stored, std::uint32_
   return lines;
 }
 
+[[nodiscard]] inline std::string remedy_for(const layout_comparison& found) {
+  if (found.changes_meaning)
+    return ". Restore the type, and add a field with the new one. If the stored values keep their "
+           "meaning, start each node once with --accept-types "
+           + understudy::detail::build_digest();
+  return (found.unmarked.empty() ? ". Restore the released order, types and marks, and only append"
+                                 : ". Write `using added = understudy::added_fields<N, &"
+                                       + found.unmarked + ">;`, where N is a new version")
+         + understudy::detail::build_note();
+}
+
 /// Returns true for a record of a library that has only one part, of this `Sort`.
 template <shape_sort Sort> [[nodiscard]] bool wraps_only(const layout_node& one) {
   return one.sort == shape_sort::record && one.type.empty() && one.parts.size() == 1
@@ -183,6 +196,19 @@ UNDERSTUDY_SEAM command_counts commands_in(const recorded_layout& of) {
   return all;
 }
 
+UNDERSTUDY_SEAM understudy::detail::struct_marks struct_marks_in(const recorded_layout& of) {
+  understudy::detail::struct_marks all;
+  if (of.version < 2 || of.types.empty())
+    return all;
+  all.version = of.version;
+  find_struct_marks(decode_layout(of.types), all.newest);
+  return all;
+}
+
+UNDERSTUDY_SEAM void note_struct_marks(const understudy::detail::struct_marks& recorded) {
+  read_in_part.learn(recorded);
+}
+
 UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& stored,
                                                          std::uint32_t known) const {
   if (stored.version == 0 || !list)
@@ -190,15 +216,8 @@ UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& 
   auto found = compare_with(*this, stored, known);
   const auto version = "version " + std::to_string(stored.version);
   if (!found.proofs.empty() && !overrides)
-    return fail(errc::version_unsupported,
-                "this build would misread the data of " + version + ": " + first_lines(found.proofs)
-                    + (found.changes_meaning ? ". Restore the type, and add a field with the new "
-                                               "one. If the stored values keep their meaning, "
-                                               "start each node once with --accept-types"
-                       : found.unmarked.empty()
-                           ? ". Restore the released order, types and marks, and only append"
-                           : ". Write `using added = understudy::added_fields<N, &" + found.unmarked
-                                 + ">;`, where N is a new version"));
+    return fail(errc::version_unsupported, "this build would misread the data of " + version + ": "
+                                               + first_lines(found.proofs) + remedy_for(found));
   const auto clocks = is_kind ? expected<std::string>{} : check_new_fields(&stored);
   found.doubts.merge(found.proofs);
   if (!clocks || found.doubts.empty())
@@ -230,10 +249,12 @@ UNDERSTUDY_SEAM expected<void> build_types::check_own() const {
   trace_types(*this, UINT32_MAX, traced);
   if (const auto lines = unknown_marks(traced, true); !lines.empty() && !overrides)
     return fail(errc::version_unsupported,
-                "this build cannot encode its own types: " + first_lines(lines));
+                "this build cannot encode its own types: " + first_lines(lines)
+                    + understudy::detail::build_note());
   if (!traced.omitted().empty() && !overrides)
     return fail(errc::version_unsupported,
-                "this build would lose data: " + first_lines(traced.omitted()));
+                "this build would lose data: " + first_lines(traced.omitted())
+                    + understudy::detail::build_note());
   return {};
 }
 
@@ -260,15 +281,17 @@ build_types::check_new_fields(const recorded_layout* stored) const {
       return fail(errc::version_unsupported,
                   first_lines(own) + one.why
                       + (recorded.empty()
-                             ? ""
-                             : ". If you have renamed a field, start once with --accept-types"));
+                             ? understudy::detail::build_note()
+                             : ". If you have renamed a field, start once with --accept-types "
+                                   + understudy::detail::build_digest()));
     }
     warnings += (warnings.empty() ? "" : ". ") + first_lines(own) + one.why + ", in a new field";
   }
   return warnings;
 }
 
-UNDERSTUDY_SEAM std::multimap<std::uint32_t, std::string> build_types::marks() const {
+UNDERSTUDY_SEAM std::multimap<std::uint32_t, std::string>
+build_types::marks(std::initializer_list<early_value> rules) const {
   layout_tracer traced{trace_mode::all_fields};
   trace_types(*this, UINT32_MAX, traced);
   if (is_kind)
@@ -277,7 +300,8 @@ UNDERSTUDY_SEAM std::multimap<std::uint32_t, std::string> build_types::marks() c
   find_marks(traced.result(), true, found);
   std::multimap<std::uint32_t, std::string> all;
   for (std::set<std::string> seen; const auto& one : found)
-    if (seen.insert(std::to_string(one.version) + one.name).second)
+    if (std::ranges::contains(rules, one.rule)
+        && seen.insert(std::to_string(one.version) + one.name).second)
       all.emplace(one.version, one.name);
   return all;
 }

@@ -25,6 +25,7 @@ struct layout_node {
   std::vector<layout_node> parts = {};
   bool is_steady = false;     ///< as in `shape`; not stored
   bool is_unstorable = false; ///< its `shape` has a complaint; not stored
+  early_value rule = {};      ///< of its mark; not stored
 
   /// Returns true for a type with cereal's `serialize(archive, version)`. It keeps `has_own_load`,
   /// so that release 0.7.0 only warns of it.

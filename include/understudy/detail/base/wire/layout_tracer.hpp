@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <set>
@@ -65,14 +66,18 @@ public:
            && is_empty_place(done.parts.back()))
       done.parts.pop_back();
     done.since = static_cast<std::uint32_t>(open_.back().since);
+    done.rule = open_.back().rule;
     open_.back().made.parts.push_back(std::move(done));
   }
 
   void visit(const void* value, std::size_t extent, const shape& of) override {
     if (of.sort == shape_sort::wrapper) {
       const auto outer = open_.back().since;
+      const auto outer_rule = open_.back().rule;
       open_.back().since = std::max(outer, of.count);
+      open_.back().rule = of.rule_of ? of.rule_of(value) : outer_rule;
       of.unfold(archive_, value);
+      open_.back().rule = outer_rule;
       open_.back().since = outer;
       return;
     }
@@ -106,9 +111,11 @@ public:
     close();
   }
 
-  void excuse(std::span<const void* const> fields) override {
-    for (const auto* one : fields)
-      open_.back().covered.insert(field_at(one));
+  void excuse(std::span<const void* const> fields, std::span<const std::size_t> sizes) override {
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+      open_.back().covered.insert(field_at(fields[i]));
+      cover_bytes(fields[i], sizes[i]);
+    }
   }
 
 private:
@@ -126,6 +133,8 @@ private:
     std::map<std::size_t, std::size_t> counts = {}; ///< of the parts, by `since`
     bool has_other_data = false;                    ///< it writes temporaries or bare bytes
     std::size_t reach = 0;                          ///< the end of the last stored field
+    std::vector<unsigned char> unseen = {}; ///< set at the bytes of fields that it has not passed
+    early_value rule = {};                  ///< belongs to `since`
   };
 
   [[nodiscard]] bool is_versioned(const shape& of) const {
@@ -182,6 +191,12 @@ private:
     return static_cast<std::size_t>(found - places.begin());
   }
 
+  void cover_bytes(const void* value, std::size_t extent) {
+    auto& in = open_.back();
+    for (auto at = offset_in(in.value, value); at < in.unseen.size() && extent > 0; --extent)
+      in.unseen[at++] = 0;
+  }
+
   /// Returns the name of a value within the innermost level, and notes that it is stored.
   [[nodiscard]] std::string name_of(const void* value, std::size_t extent) {
     auto& in = open_.back();
@@ -190,6 +205,7 @@ private:
     if (offset_in(in.value, value) >= in.extent)
       in.has_other_data = in.made.has_own_load = true;
     in.reach = std::max(in.reach, offset_in(in.value, value) + extent);
+    cover_bytes(value, extent);
     const auto position = field_at(value);
     in.covered.insert(position);
     if (in.of->is_plain && position < in.names.size() && in.names.size() > 1)
@@ -212,6 +228,10 @@ private:
     own.made.size = static_cast<std::uint32_t>(is_number ? own.extent : of.count);
     if (is_number)
       return add_enumerators(own);
+    if (of.mark_data) {
+      own.unseen.resize(own.extent);
+      of.mark_data(own.value, own.unseen.data());
+    }
     if (of.unfold)
       of.unfold(archive_, own.value);
     note_own_bytes();
@@ -229,6 +249,14 @@ private:
           understudy::detail::readable_name(*of.type)
           + ": it inherits serialize, so the values of its own fields get lost. Give it "
             "a serialize that passes the base and those fields");
+    else if (const auto lost = std::ranges::find_if(own.unseen, std::identity{});
+             lost != own.unseen.end())
+      omitted_.insert(understudy::detail::readable_name(*of.type)
+                      + ": serialize leaves out the field at byte "
+                      + std::to_string(lost - own.unseen.begin())
+                      + ", so its value gets lost. Pass it to the archive, with added_in if the "
+                        "type is released, or mark it with not_stored. For a class that you cannot "
+                        "edit, specialize omits_fields");
     for (std::size_t i = 0; i < own.names.size(); ++i)
       if (!own.covered.contains(i) && of.declared.places[i].size > 0)
         omitted_.insert(understudy::detail::readable_name(*of.type)

@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -81,15 +82,30 @@ struct marked_field {
   std::uint32_t version = 0;
   std::string name = {};  ///< with its type
   bool is_certain = true; ///< each value has it, because it is in no list, option or variant
+  early_value rule = {};
 };
 
 inline void find_marks(const layout_node& whole, bool is_certain, std::vector<marked_field>& to) {
   for (const auto& one : whole.parts) {
     if (one.since > 0)
-      to.push_back({one.since, whole.type + (one.name.empty() ? "" : "::") + one.name, is_certain});
+      to.push_back({one.since, whole.type + (one.name.empty() ? "" : "::") + one.name, is_certain,
+                    one.rule});
     find_marks(one, is_certain && (one.sort == shape_sort::record || one.sort == shape_sort::array),
                to);
   }
+}
+
+/// Returns the version of the newest field in `whole`, and raises the number of each named record
+/// to its own. An opaque type may have fields of any version.
+inline std::uint32_t find_struct_marks(const layout_node& whole,
+                                       std::map<std::string, std::uint32_t>& to) {
+  std::uint32_t newest = whole.sort == shape_sort::opaque ? UINT32_MAX : 0;
+  if (whole.sort != shape_sort::integer) // its parts are enumerators
+    for (const auto& one : whole.parts)
+      newest = std::max({newest, one.since, find_struct_marks(one, to)});
+  if (whole.sort == shape_sort::record && !whole.type.empty())
+    to[whole.type] = std::max(to[whole.type], newest);
+  return newest;
 }
 
 /// Returns the marks of a triple. Any mark of the state counts as certain, and none of a query.

@@ -5,12 +5,16 @@
 /// Remembers the types whose values this process has read without their newer fields.
 ///
 /// A command with such a value would erase those fields. The bytes do not show which struct has
-/// them, so each struct of the application in the value counts.
+/// them, so each struct of the application in the value counts, unless the cluster's record shows
+/// that a struct of its name has gained no field in those versions.
 
+#include <understudy/detail/base/core/versions/recorded_layout.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
+#include <understudy/detail/base/wire/plain_name.hpp>
 #include <understudy/detail/base/wire/shape.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -39,7 +43,7 @@ public:
     } catch (...) { // NOLINT(bugprone-empty-catch): a `serialize` may refuse an invented element
     }
   }
-  void excuse(std::span<const void* const>) override {}
+  void excuse(std::span<const void* const>, std::span<const std::size_t>) override {}
 
   std::map<std::type_index, const std::type_info*> found;
 
@@ -50,27 +54,59 @@ private:
 /// Thread-safe.
 class partial_types {
 public:
-  template <class Write> void add(const Write& write, std::uint32_t version) {
+  template <class Write> void add(const Write& write, skipped_layers skipped) {
     const struct_finder in{write};
     const std::lock_guard lock{mutex_};
-    for (const auto& one : in.found)
-      versions_.emplace(one.first, version);
+    for (const auto& [index, type] : in.found) {
+      const auto [place, is_new] = read_.try_emplace(index, read_struct{skipped});
+      auto& own = place->second;
+      own.skipped
+          = {std::min(own.skipped.first, skipped.first), std::max(own.skipped.last, skipped.last)};
+      if (is_new)
+        own.name = plain_name(*type);
+    }
   }
 
-  /// Throws `malformed` if the value has such a type.
+  void learn(const understudy::detail::struct_marks& recorded) {
+    const std::lock_guard lock{mutex_};
+    for (const auto& [name, newest] : recorded.newest) {
+      auto& own = recorded_[name];
+      own = {std::max(own.version, recorded.version), std::max(own.newest_field, newest)};
+    }
+  }
+
+  /// Throws `malformed` if the value has a type that may have lost a field.
   template <class Write> void refuse(const Write& write) const {
     const struct_finder in{write};
     const std::lock_guard lock{mutex_};
     for (const auto& [index, type] : in.found)
-      if (const auto found = versions_.find(index); found != versions_.end())
+      if (const auto found = read_.find(index); found != read_.end() && !is_whole(found->second))
         throw malformed{"this program has read a " + understudy::detail::readable_name(*type)
-                        + " without the fields of version " + std::to_string(found->second)
+                        + " without the fields of version "
+                        + std::to_string(found->second.skipped.first)
                         + ", which writing it would erase: update this program"};
   }
 
 private:
+  struct read_struct {
+    skipped_layers skipped;
+    std::string name = {};
+  };
+
+  struct recorded_struct {
+    std::uint32_t version = 0;
+    std::uint32_t newest_field = 0;
+  };
+
+  [[nodiscard]] bool is_whole(const read_struct& one) const {
+    const auto found = recorded_.find(one.name);
+    return found != recorded_.end() && found->second.version >= one.skipped.last
+           && found->second.newest_field < one.skipped.first;
+  }
+
   mutable std::mutex mutex_;
-  std::map<std::type_index, std::uint32_t> versions_;
+  std::map<std::type_index, read_struct> read_;
+  std::map<std::string, recorded_struct> recorded_;
 };
 
 inline partial_types read_in_part;

@@ -7,6 +7,7 @@
 /// A node records the layout of any state machine this way. wire/describe.hpp cannot do that,
 /// because it passes another archive to each `serialize`, and not every program compiles with it.
 
+#include <understudy/detail/base/wire/data_bytes.hpp>
 #include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/not_stored.hpp>
 #include <understudy/wire/plain_struct.hpp>
@@ -57,14 +58,17 @@ struct shape {
   bool is_steady = false;       ///< a time point of `steady_clock`
   bool is_opaque = false; ///< it declares that its `serialize` may choose fields by their values
   std::string (*complaint)() = nullptr; ///< returns the reason why some values cannot be stored
+  /// `mark_data_bytes`, for a class whose fields have no names.
+  void (*mark_data)(const void* value, unsigned char* mask) = nullptr;
+  early_value (*rule_of)(const void* value) = nullptr; ///< for added fields
 };
 
 class tracer {
 public:
   /// `extent` is the size of the value in memory.
   virtual void visit(const void* value, std::size_t extent, const shape& of) = 0;
-  /// Takes the addresses of the fields in `not_stored`.
-  virtual void excuse(std::span<const void* const> fields) = 0;
+  /// Takes the addresses and the sizes of the fields in `not_stored`.
+  virtual void excuse(std::span<const void* const> fields, std::span<const std::size_t> sizes) = 0;
 
 protected:
   ~tracer() = default;
@@ -118,15 +122,31 @@ template <class T> consteval bool may_have_pointers() {
 template <class Base, class Result, class... Version>
 Base* declarer_of(Result (Base::*)(output_archive&, Version...));
 
+// clang notices a private `serialize` only in the first form, and g++ only in the second.
+template <class T>
+concept shows_serialize = requires {
+  detail::declarer_of(&T::template serialize<output_archive>);
+  detail::declarer_of(decltype(&T::template serialize<output_archive>){});
+};
+
+template <class T>
+using serialize_owner
+    = std::remove_pointer_t<decltype(detail::declarer_of(&T::template serialize<output_archive>))>;
+
+/// Returns true if `T` must pass or excuse each of its bytes. The library's own types derive some
+/// fields from others, and a polymorphic class has a hidden pointer.
+template <class T> consteval bool stores_all_bytes() {
+  if constexpr (shows_serialize<T>)
+    if (!is_application_type<serialize_owner<T>>())
+      return false;
+  return std::is_class_v<T> && !std::is_empty_v<T> && !std::is_polymorphic_v<T>
+         && sizeof(T) <= 65'536 && !requires { typename T::structure_type; };
+}
+
 /// The padding of a base can hide a further field, which then shows only in an aggregate.
 template <class T> consteval std::optional<std::size_t> inherited_bytes() {
-  // clang notices a private `serialize` only in the first form, and g++ only in the second.
-  if constexpr (requires {
-                  detail::declarer_of(&T::template serialize<output_archive>);
-                  detail::declarer_of(decltype(&T::template serialize<output_archive>){});
-                }) {
-    using base = std::remove_pointer_t<decltype(detail::declarer_of(
-        &T::template serialize<output_archive>))>;
+  if constexpr (shows_serialize<T>) {
+    using base = serialize_owner<T>;
     if constexpr (std::is_same_v<base, T> || std::is_empty_v<T>)
       return {};
     else if constexpr (std::is_empty_v<base>)
@@ -152,7 +172,7 @@ template <class T> consteval shape record_shape() {
     static_assert(plain_struct<T> || !marks_added_fields<T>,
                   "a struct with a serialize marks its fields with added_in: remove `added`");
     made.is_foreign = true;
-    made.is_opaque = requires { requires T::is_opaque; };
+    made.is_opaque = omits_fields<T> || requires { requires T::is_opaque; };
     made.is_plain = plain_struct<T>;
     if constexpr (!plain_struct<T> && !std::is_empty_v<T>
                   && !cereal::traits::has_member_serialize<T, output_archive>::value
@@ -162,6 +182,8 @@ template <class T> consteval shape record_shape() {
       made.has_class_version
           = cereal::traits::has_member_versioned_serialize<T, output_archive>::value
             || cereal::traits::has_non_member_versioned_serialize<T, output_archive>::value;
+    } else if constexpr (!shows_fields<T> && stores_all_bytes<T>()) {
+      made.mark_data = mark_data_bytes<T>;
     }
     made.inherited_bytes = inherited_bytes<T>();
     if constexpr (shows_fields<T>)
@@ -229,6 +251,11 @@ template <std::size_t Count>
 inline constexpr shape shape_of<unstored_fields<Count>> = wrapper_shape<unstored_fields<Count>>;
 template <std::uint32_t Version, class... Ts>
 inline constexpr shape shape_of<added_fields<Version, Ts...>>{
-    shape_sort::wrapper, unfold_value<added_fields<Version, Ts...>>, Version};
+    .sort = shape_sort::wrapper,
+    .unfold = unfold_value<added_fields<Version, Ts...>>,
+    .count = Version,
+    .rule_of = [](const void* mark) {
+      return static_cast<const added_fields<Version, Ts...>*>(mark)->rule;
+    }};
 
 } // namespace understudy::wire::detail

@@ -70,12 +70,12 @@ public:
     return &layer;
   }
 
-  /// Returns the version of a layer of the application that was not read, or 0.
-  [[nodiscard]] std::uint32_t first_skipped() const {
+  [[nodiscard]] skipped_layers skipped() const {
+    skipped_layers found;
     for (const auto& one : all_)
       if (one.first < protocol_layers && !archives_.contains(one.first))
-        return one.first;
-    return 0;
+        found = {found.first > 0 ? found.first : one.first, one.first};
+    return found;
   }
 
   /// Throws if a layer was read only in part.
@@ -106,8 +106,8 @@ UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_
     to(added);
 }
 
-UNDERSTUDY_SEAM std::uint32_t read_with_layers(std::span<const std::byte> data,
-                                               std::size_t layers_bytes, value_reader value) {
+UNDERSTUDY_SEAM skipped_layers read_with_layers(std::span<const std::byte> data,
+                                                std::size_t layers_bytes, value_reader value) {
   layer_map all;
   if (layers_bytes > 0
       && (!decode_into(data.last(layers_bytes), "layers", all) || all.empty()
@@ -118,10 +118,10 @@ UNDERSTUDY_SEAM std::uint32_t read_with_layers(std::span<const std::byte> data,
   first.select({.used = 1}, &added);
   value(first);
   added.finish();
-  return added.first_skipped();
+  return added.skipped();
 }
 
-UNDERSTUDY_SEAM void note_partial(value_writer value, std::uint32_t skipped) {
+UNDERSTUDY_SEAM void note_partial(value_writer value, skipped_layers skipped) {
   read_in_part.add(value, skipped);
   has_skipped_layers = true;
 }

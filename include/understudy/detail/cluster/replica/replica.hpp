@@ -18,6 +18,7 @@
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/core/tools/bytes_pool.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/machine/carried_failure.hpp>
 #include <understudy/detail/cluster/replica/applied_digests.hpp>
 #include <understudy/detail/cluster/replica/change_feed.hpp>
@@ -370,7 +371,8 @@ private:
     return "this build has replayed " + detail::entries_of(found)
            + " with other replies than their callers got. Start the previous build, and change a "
              "rule of apply only with a new version. If the change is harmless, start once with "
-             "--accept-replay";
+             "--accept-replay "
+           + detail::build_digest();
   }
 
   /// Returns the index of the entry that applied the command which `e` names, or 0.

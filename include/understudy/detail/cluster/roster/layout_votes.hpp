@@ -13,6 +13,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
 #include <understudy/wire/codec.hpp>
@@ -147,7 +148,7 @@ namespace understudy::detail {
   return fail(errc::version_unsupported, "version " + std::to_string(in.machine_version)
                                              + " does not have the member `" + names[recorded]
                                              + "`, so a rollback would undo its commands: write `"
-                                             + rows + "` in `versions`");
+                                             + rows + "` in `versions`" + build_note());
 }
 
 /// Returns the declaration of `drafts`, which ascend.

@@ -10,6 +10,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/base/core/versions/structure_numbers.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
@@ -66,11 +67,13 @@ inline void count_from_one(configuration& first, const wire::detail::build_types
 }
 
 [[nodiscard]] inline tl::unexpected<failure> wrong_number(const numbered_structure& one,
-                                                          const std::string& stored) {
+                                                          const std::string& stored,
+                                                          const std::string& note = {}) {
   return fail(errc::version_unsupported,
               "this build would replay the entries of " + one.name
                   + " in another version: the cluster has used " + stored
-                  + ". Restore the numbers that the program had in its tag and in `versions`");
+                  + ". Restore the numbers that the program had in its tag and in `versions`"
+                  + note);
 }
 
 /// Takes a configuration of any protocol, and checks it from protocol 12 on.
@@ -120,7 +123,7 @@ inline void count_from_one(configuration& first, const wire::detail::build_types
     const auto found = std::ranges::find(counts, recorded[one.position]);
     const auto version = static_cast<std::uint32_t>(found - counts.begin()) + 1;
     if (found != counts.end() && version != one.rows.back().version)
-      return wrong_number(one, "version " + std::to_string(version));
+      return wrong_number(one, "version " + std::to_string(version), build_note());
   }
   return {};
 }

@@ -18,6 +18,7 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 #include <understudy/detail/engine/request_forwarder/known_nodes.hpp>
 #include <understudy/detail/engine/request_forwarder/peer_batches.hpp>
@@ -106,6 +107,7 @@ public:
     const bool same = known_.cluster() ? m.cluster == known_.cluster() : from == asked_;
     if (!options_.follow_members || !(same || from == current_) || !known_.learn(m))
       return;
+    wire::detail::note_struct_marks(m.marks);
     asked_for_ = {};
     pause_ = same ? take_news(now) : question_pause;
     failures_ = 0;

@@ -12,9 +12,11 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/wire/layout.hpp>
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace understudy {
@@ -37,6 +39,7 @@ public:
     if (committed.index == newest_.index && committed.content == newest_.content)
       return;
     newest_ = committed;
+    marks_.reset();
     has_news_ = true;
   }
 
@@ -63,14 +66,18 @@ private:
            && (what.cluster != newest_.content->cluster || what.known < newest_.index);
   }
 
-  [[nodiscard]] members_reply reply() const {
-    members_reply all{.cluster = newest_.content->cluster, .index = newest_.index};
+  [[nodiscard]] members_reply reply() {
+    if (!marks_)
+      marks_ = wire::detail::struct_marks_in(newest_.content->layout);
+    members_reply all{
+        .cluster = newest_.content->cluster, .index = newest_.index, .marks = *marks_};
     for (const auto& m : newest_.content->members)
       all.members.push_back({m.id, m.address});
     return all;
   }
 
   placed_configuration newest_;
+  std::optional<detail::struct_marks> marks_;    ///< of `newest_`, once a client has asked
   std::map<member_id, members_request> waiting_; ///< one request per client
   bool has_news_ = false;                        ///< a held request may need a reply
 };

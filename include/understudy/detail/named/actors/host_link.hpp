@@ -120,7 +120,8 @@ struct host_link : understudy::detail::handler_trace {
   virtual void report(mail::timed_result what) = 0;
   virtual void report_followed(mail::timed_result what, interval took) = 0;
   virtual void report_step(handler_step what) = 0;
-  virtual void report_reset(wire::detail::type_lister* of, std::uint32_t version) = 0;
+  virtual void report_reset(wire::detail::type_lister* of, std::uint32_t version, early_value rule)
+      = 0;
   virtual void report_end(std::string reason) = 0;
   virtual void warn(std::string text) = 0;
 

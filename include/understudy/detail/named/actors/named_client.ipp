@@ -172,6 +172,8 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
                                  const understudy::detail::kind_outline* types,
                                  understudy::detail::http_caller http, bool is_plain_send,
                                  std::string caller_name) {
+  if (!what && wire::detail::has_skipped_layers)
+    by.sending.post([](sender_actor& in) { in.sender.renew_records(in.clock().now()); });
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   if (auto why = key.empty() ? refusal_in_handler(what->to) : std::nullopt)

@@ -171,8 +171,9 @@ private:
         to.host_->on_step(of, actor, what, to.clock().now());
       });
     }
-    void report_reset(wire::detail::type_lister* of, std::uint32_t version) override {
-      tell([&to = to_, of, version] { to.host_->on_reset(of, version); });
+    void report_reset(wire::detail::type_lister* of, std::uint32_t version,
+                      early_value rule) override {
+      tell([&to = to_, of, version, rule] { to.host_->on_reset(of, version, rule); });
     }
     void report_end(std::string reason) override {
       tell([&to = to_, of = name, actor = number, reason = std::move(reason)] {
@@ -317,24 +318,28 @@ inline void look_for_progress(const understudy::detail::call_source& at,
 /// Calls `join` unless the host would misread the data of a kind.
 inline void check_types(const std::shared_ptr<const host_plan>& plan, interval deadline,
                         const lease_link& own, const std::function<void()>& join) {
-  own.call<mailboxes>(mail::read_layouts{}, deadline,
-                      [=](const expected<answered<mail::read_layouts::reply>>& got) {
-                        if (!got) {
-                          plan->admission->on_join(got.error());
-                          return own.take_result(tl::unexpected{got.error()});
-                        }
-                        for (const auto& one : plan->terms.types)
-                          if (const auto good = one.check_initial(got->value.recorded)
-                                                    .and_then([&] { return one.check(got->value); })
-                                                    .and_then([&](const auto&) {
-                                                      return one.check_new_fields(got->value);
-                                                    });
-                              !good) {
-                            plan->admission->on_join({errc::rejected, good.error().detail});
-                            return own.take_result(fail(errc::rejected, good.error().detail));
-                          }
-                        join();
-                      });
+  own.call<mailboxes>(
+      mail::read_layouts{}, deadline,
+      [=](const expected<answered<mail::read_layouts::reply>>& got) {
+        if (!got) {
+          plan->admission->on_join(got.error());
+          return own.take_result(tl::unexpected{got.error()});
+        }
+        for (const auto& one : plan->terms.types)
+          if (const auto good
+              = one.check_initial(got->value.recorded)
+                    .and_then([&] {
+                      return one.check_rules(plan->terms.has_one_version ? got->value.census.version
+                                                                         : UINT32_MAX);
+                    })
+                    .and_then([&] { return one.check(got->value); })
+                    .and_then([&](const auto&) { return one.check_new_fields(got->value); });
+              !good) {
+            plan->admission->on_join({errc::rejected, good.error().detail});
+            return own.take_result(fail(errc::rejected, good.error().detail));
+          }
+        join();
+      });
 }
 
 /// Implements `lease_order::send` for a host.

@@ -107,7 +107,8 @@ public:
   template <class T, class Use>
   auto in_version(const T& value, bool leaves, Use use, std::uint32_t last = UINT32_MAX) {
     if constexpr (std::default_initializable<T> && wire::codable<T>)
-      if (const auto used = std::min(fields_in_use(leaves), last); has_later_fields(value, used))
+      if (const auto used = std::min(fields_in_use(leaves), last);
+          resets_fields(value, used, fields_in_use(leaves)))
         if (T older{}; note_reset(wire::detail::copy_as_of(used, value, older), list_type<T>, used))
           return use(std::as_const(older));
     return use(value);
@@ -159,9 +160,19 @@ protected:
     return leaves ? std::max(version, link->resets.outside) : version;
   }
 
-  template <class T> [[nodiscard]] bool has_later_fields(const T& value, std::uint32_t used) const {
-    return used < link->resets.until && wire::oldest_version_for(value) > used;
+  /// Returns true if `value` has fields after the version `used`, and all of them may be dropped.
+  /// Any other field after `in_use` makes the open message wait.
+  template <class T>
+  [[nodiscard]] bool resets_fields(const T& value, std::uint32_t used, std::uint32_t in_use) {
+    if (used >= link->resets.until || wire::oldest_version_for(value) <= used)
+      return false;
+    const auto needed = wire::detail::version_to_await(value, used);
+    if (needed > in_use)
+      await_switch(list_type<T>, in_use);
+    return needed <= used;
   }
+
+  void await_switch(wire::detail::type_lister* type, std::uint32_t in_use);
 
   /// Returns true if `done`. Otherwise two keys would merge, and the message is set aside.
   bool note_reset(const expected<void>& done, wire::detail::type_lister* type, std::uint32_t used);
@@ -208,7 +219,7 @@ private:
   /// It reads the stored fields in place, so the others keep their values. That fails for a type
   /// whose `load` appends.
   void reset_later_fields() override {
-    if (!has_later_fields(value, version))
+    if (!resets_fields(value, version, version))
       return;
     K older{};
     if (!note_reset(wire::detail::copy_as_of(version, value, older), list_type<K>, version))

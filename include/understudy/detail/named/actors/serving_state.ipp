@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -99,10 +100,10 @@ UNDERSTUDY_SEAM bool serving_state::block(std::function<caf::message()> run) {
 }
 
 UNDERSTUDY_SEAM void serving_state::succeed(bytes reply) {
+  if (!effects->again.is_deferral && !current.decided && !effects->erases)
+    reset_later_fields();
   if (effects->again.is_deferral || current.decided)
     return end_with(mail::ending::crashed, std::string{});
-  if (!effects->erases)
-    reset_later_fields();
   if (!current.mistake.empty())
     return end_with(mail::ending::too_large, current.mistake);
   auto joined = current.submitted.joined();
@@ -160,10 +161,19 @@ UNDERSTUDY_SEAM bool serving_state::note_reset(const expected<void>& done,
                                                wire::detail::type_lister* type,
                                                std::uint32_t used) {
   if (done)
-    link->report_reset(type, used);
+    link->report_reset(type, used, may_drop);
   else
     current.mistake = done.error().detail;
   return done.has_value();
+}
+
+UNDERSTUDY_SEAM void serving_state::await_switch(wire::detail::type_lister* type,
+                                                 std::uint32_t in_use) {
+  if (!effects)
+    return;
+  effects->again = {.pause = std::chrono::seconds{1}, .is_deferral = true};
+  decide(mail::ending::crashed, "it sets a field of the next version");
+  link->report_reset(type, in_use, must_wait);
 }
 
 UNDERSTUDY_SEAM void serving_state::report_stray_change() {

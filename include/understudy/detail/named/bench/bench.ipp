@@ -57,9 +57,17 @@ public:
     const auto types = structures::detail::types_of(kinds, terms->version, false, warn);
     if (!types)
       return tl::unexpected{types.error()};
-    for (const auto& one : *types) // the service may have recorded the field
-      if (const auto clocks = one.types.check_new_fields(nullptr).value_or(""); !clocks.empty())
-        warn(clocks);
+    const auto usage = call(context_.boxes.route, query{encode_query<mailboxes>(mail::get_usage{})})
+                           .map(&reply::body)
+                           .and_then(decode_reply<mail::get_usage>);
+    for (const auto& one : *types) {
+      if (auto good
+          = one.check_rules(usage && terms->has_one_version ? usage->version : UINT32_MAX);
+          !good)
+        return good;
+      if (const auto harm = one.types.check_new_fields(nullptr).value_or(""); !harm.empty())
+        warn(harm); // the service may have recorded the field
+    }
     kinds_version_ = terms->version;
     context_.port = shared_from_this();
     host_.emplace(context_, std::move(kinds), *token, std::move(*terms));

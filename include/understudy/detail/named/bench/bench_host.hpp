@@ -89,8 +89,9 @@ private:
         to.host_.on_step(of, actor, what, to.now_);
       });
     }
-    void report_reset(wire::detail::type_lister* of, std::uint32_t version) override {
-      tell_([&to = to_, of, version] { to.host_.on_reset(of, version); });
+    void report_reset(wire::detail::type_lister* of, std::uint32_t version,
+                      early_value rule) override {
+      tell_([&to = to_, of, version, rule] { to.host_.on_reset(of, version, rule); });
     }
     void report_end(std::string reason) override {
       tell_([&to = to_, of = name, actor = number, reason] {

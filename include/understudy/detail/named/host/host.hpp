@@ -70,8 +70,8 @@ public:
       life_.discard(*found, reason, now);
   }
 
-  void on_reset(wire::detail::type_lister* type, std::uint32_t version) {
-    update_.on_reset(type, version);
+  void on_reset(wire::detail::type_lister* type, std::uint32_t version, early_value rule) {
+    update_.on_reset(type, version, rule);
   }
 
   void on_probe(instant now) { scheduler_.on_probe(now); }

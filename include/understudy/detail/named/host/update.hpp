@@ -60,17 +60,21 @@ class host_update {
 public:
   explicit host_update(host_context& in) : in_{in} {}
 
-  /// Takes the type of a value whose fields after `version` an actor has reset.
-  void on_reset(wire::detail::type_lister* type, std::uint32_t version) {
-    if (in_.version >= in_.terms.version || !reset_.insert(type).second)
+  /// Takes the type of a value whose fields after `version` an actor has reset, or waits for.
+  void on_reset(wire::detail::type_lister* type, std::uint32_t version, early_value rule) {
+    if (in_.version >= in_.terms.version || !reset_.emplace(type, rule).second)
       return;
-    const auto marks = wire::detail::build_types{type}.marks();
+    const wire::detail::build_types own{type};
+    const auto marks
+        = rule == may_drop ? own.marks({may_drop}) : own.marks({must_wait, early_value::unstated});
     std::string names;
     for (auto one = marks.upper_bound(version); one != marks.end(); ++one)
       names += (names.empty() ? "`" : " or `") + one->second + '`';
-    in_.remarks.add("a handler sets " + (names.empty() ? "an added field" : names)
-                        + ", which keeps its initial value until the update is finished",
-                    instant::max());
+    in_.remarks.add(
+        "a handler sets " + (names.empty() ? "an added field" : names)
+            + (rule == may_drop ? ", which keeps its initial value" : ", so its message waits")
+            + " until the update is finished",
+        instant::max());
   }
 
   /// Returns false while the work that the host has taken may need a newer version of the kinds.
@@ -158,7 +162,7 @@ private:
   log_index checked_ = {};    ///< it uses no later version up to this entry
   std::uint64_t stride_ = 1;  ///< from `settled` to the version of the next check
   std::pair<std::uint32_t, std::uint64_t> refused_; ///< the version and the placement of a raise
-  std::set<wire::detail::type_lister*> reset_;
+  std::set<std::pair<wire::detail::type_lister*, early_value>> reset_;
 };
 
 } // namespace understudy::structures::detail

@@ -7,6 +7,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/named/mailboxes/layout_table.hpp>
 #include <understudy/wire/versioned.hpp>
@@ -75,7 +76,28 @@ struct kind_types {
                 "kind " + name
                     + ": this build has other initial values, which would change each actor that "
                       "has kept the old ones. Restore them, and set the new values in a handler. "
-                      "To change those actors, start each node once with --accept-types");
+                      "To change those actors, start each node once with --accept-types "
+                    + understudy::detail::build_digest());
+  }
+
+  /// Fails if a handler could set a field after the version `in_use`, whose mark has no rule.
+  [[nodiscard]] expected<void> check_rules(std::uint32_t in_use) const {
+    if (since > in_use || in_use >= own)
+      return {};
+    const auto marks = types.marks({early_value::unstated});
+    const auto open = marks.upper_bound(in_use);
+    if (open == marks.end())
+      return {};
+    const auto version = std::to_string(open->first);
+    return fail(
+        errc::version_unsupported,
+        "kind " + name + ": `" + open->second + "` cannot be stored before version " + version
+            + " is in use. If a value that a handler sets may get lost until then, begin its "
+              "mark with `"
+            + version
+            + ", understudy::may_drop`. To let such a message wait "
+              "for the switch, begin it with `"
+            + version + ", understudy::must_wait`");
   }
 
   /// Works like `build_types::check_new_fields`. A sender's record counts as none.
@@ -127,6 +149,13 @@ struct kind_types {
     return check(got).map([](const auto&) {});
   }
 };
+
+/// Lets this process write the structs that have lost no field: see wire/partial_types.hpp.
+inline void note_records(const mail::layouts_by_kind& recorded) {
+  for (const auto& [name, one] : recorded)
+    if (!name.contains('/') && !layout_table::is_provisional(one))
+      wire::detail::note_struct_marks(wire::detail::struct_marks_in(one));
+}
 
 /// Returns true if `read_layouts` has failed because the cluster is too old to have layouts.
 [[nodiscard]] inline bool lacks_layouts(errc code) {

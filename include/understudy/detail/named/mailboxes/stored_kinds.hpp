@@ -4,6 +4,7 @@
 /// \file
 /// Lets a node check its kinds against its own copy of `mailboxes`.
 
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/machine/state_check.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/named/mailboxes/kind_types.hpp>
@@ -27,7 +28,8 @@ namespace understudy::structures::detail {
       return fail(errc::service_mismatch,
                   "the data belongs to a service with the kind " + name
                       + ", and has no kind of this program. If this program replaces that "
-                        "service, start it once with --accept-types");
+                        "service, start it once with --accept-types "
+                      + understudy::detail::build_digest());
   return {};
 }
 

@@ -17,7 +17,8 @@
 
 namespace understudy::structures::detail {
 
-/// A kind that fits the record of its hosts costs one query. Any other verdict lasts a second.
+/// A kind that fits the record of its hosts costs one query. Any other verdict lasts a second, and
+/// so does each verdict of a process that has skipped a field.
 class reader_check {
 public:
   using taker = std::function<void(const expected<void>&)>;
@@ -28,7 +29,7 @@ public:
   void check(const understudy::detail::kind_outline& types, const mail::address& name, query how,
              instant now, taker then) {
     auto& own = kinds_[&types];
-    if (now < own.ends)
+    if (now < own.ends && !(wire::detail::has_skipped_layers && now >= own.read_at + period))
       return then(own.verdict);
     own.waiting.push_back(std::move(then));
     if (own.waiting.size() > 1)
@@ -51,6 +52,7 @@ private:
   struct checked_kind {
     expected<void> verdict;
     instant ends = instant::min();
+    instant read_at = {};
     std::vector<taker> waiting;
   };
 
@@ -63,6 +65,8 @@ private:
       return;
     }
     auto read = got.value_or(mail::read_layouts::reply{});
+    note_records(read.recorded);
+    own.read_at = now;
     own.verdict = types.check_stored(read);
     own.ends = own.verdict && !layout_table::is_provisional(read.recorded[types.name])
                    ? instant::max()

@@ -67,6 +67,9 @@ public:
   /// Returns the number of requests that busy actors have refused since the last call.
   [[nodiscard]] std::size_t take_refusals() { return std::exchange(refusals_, 0); }
 
+  /// Reads the records of the kinds again, because they may allow a message that was refused.
+  void renew_records(instant now) { check_.read(now); }
+
   /// Ends the waits for busy actors, because this process is about to end.
   void flush() { windows_.flush(); }
 

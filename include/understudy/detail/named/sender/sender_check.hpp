@@ -54,6 +54,22 @@ public:
               "since = N;`");
   }
 
+  /// If the node has stopped, the command reports that.
+  void read(instant now) {
+    if (!calls_.is_free(now))
+      return;
+    calls_.ask_leader(mail::read_layouts{}, period, [this](const auto& got, instant then) {
+      read_at_ = then;
+      if (!got && !layouts_ && understudy::detail::is_lasting_error(got.error().code))
+        layouts_.emplace();
+      if (!got || layouts_ == *got)
+        return;
+      layouts_ = *got;
+      verdicts_.clear();
+      note_records(got->recorded);
+    });
+  }
+
   [[nodiscard]] instant wake_time(instant now) const { return calls_.wake_time(now); }
 
 private:
@@ -73,21 +89,6 @@ private:
                     period, [](const auto&, instant) {});
     return {own.check(*layouts_).map([](const auto&) {}),
             layouts_->census.of(own.name).fewest_messages};
-  }
-
-  /// If the node has stopped, the command reports that.
-  void read(instant now) {
-    if (!calls_.is_free(now))
-      return;
-    calls_.ask_leader(mail::read_layouts{}, period, [this](const auto& got, instant then) {
-      read_at_ = then;
-      if (!got && !layouts_ && understudy::detail::is_lasting_error(got.error().code))
-        layouts_.emplace();
-      if (!got || layouts_ == *got)
-        return;
-      layouts_ = *got;
-      verdicts_.clear();
-    });
   }
 
   mail::channel calls_;

@@ -40,8 +40,10 @@ public:
          {"min-voters", &node.rules.min_voters,
           "voters that stops keep in a new cluster; 1 with --expect 1"},
          {"data", &node.directory, "existing directory for the data", "DIR"},
-         {"accept-types", &node.accept_types, "run although the types differ from the stored ones"},
-         {"accept-replay", &node.accept_replay, "run although the log now gives other replies"},
+         {"accept-types", &node.accept_types,
+          "run this build although its types differ from the stored ones", "DIGEST"},
+         {"accept-replay", &node.accept_replay,
+          "run this build although the log now gives other replies", "DIGEST"},
          {"log-bytes-max", &core.log_bytes_max, "size of the log while snapshots fail"}});
     table.add(
         "Between nodes",

@@ -16,6 +16,7 @@
 #include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/base/core/members/member_place.hpp>
 #include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/cluster/replica/view_publisher.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
@@ -62,7 +63,7 @@ struct node_inputs : node_options {
   result.suspect_after = o.core.suspect_after;
   result.election_timeout = o.core.election_timeout_max;
   result.rejoin = o.rejoin ? rejoin_rule::always : rejoin_rule::if_away;
-  result.accepts_replay = o.accept_replay && !o.recover;
+  result.accepts_replay = names_this_build(o.accept_replay) && !o.recover;
   result.rules = o.rules;
   result.relays = !has_stand_in(o.parts.all(), part_place::forwarder);
   for (const auto& seed : o.seeds)
@@ -139,7 +140,7 @@ struct node_start {
                     .log = o.log,
                     .voters = std::move(voters),
                     .timing = o.timing};
-  if (!o.accept_types)
+  if (!names_this_build(o.accept_types))
     wish.kinds = o.monitor.kinds;
   if (start.returning)
     wish.former_address = start.returning->self.address;
@@ -330,9 +331,9 @@ refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
                  const machine_port& machine, std::shared_ptr<const state_checks> checks,
                  random_source& random) {
   refounding_hooks hooks{.on_loading = o.on_loading,
-                         .accept_types = o.accept_types,
+                         .accept_types = names_this_build(o.accept_types),
                          .checks = std::move(checks),
-                         .accept_replay = o.accept_replay};
+                         .accept_replay = names_this_build(o.accept_replay)};
   if (founder.self.durable)
     hooks.open_store = [&] {
       return open_for_recovery(o, {.newcomer = founder.identity(),

@@ -4,6 +4,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/cluster/storage/log_writer.hpp>
 #include <understudy/detail/cluster/storage/snapshot_writer.hpp>
@@ -149,7 +150,7 @@ start_member_actors(caf::actor_system& system, node_actors& all,
       options.watch_reserve_bytes};
   state.check_before_snapshots(what.checks);
   state.use_clock([&clock = system.clock()] { return clock.now(); });
-  if (!options.directory.empty() && !options.accept_replay)
+  if (!options.directory.empty() && !detail::names_this_build(options.accept_replay))
     state.compare_replay(shared->sums->read());
   auto keeper = join<replica>(
       all, what.spawn_keeper(system,
@@ -200,7 +201,7 @@ start_incarnation(caf::actor_system& system, node_inputs options, hosted_machine
   shared->kind = &kind;
   shared->checks = what.checks;
   shared->sums = std::make_shared<sum_file>(self.id, options.directory);
-  shared->accepts_types = options.accept_types;
+  shared->accepts_types = detail::names_this_build(options.accept_types);
   shared->election_timeout = options.core.election_timeout_max;
   status_notes first;
   first.begun = system.clock().now();
@@ -342,7 +343,8 @@ start_node(caf::actor_system& system, node_options&& given, hosted_machine what)
   detail::fill_standard_streams();
   detail::node_inputs options{std::move(given)};
   auto recover = std::exchange(options.recover, std::nullopt); // only for the first incarnation
-  options.types = wire::detail::types_of(*what.machine, options.accept_types);
+  options.types
+      = wire::detail::types_of(*what.machine, detail::names_this_build(options.accept_types));
   if (auto good = options.types.check_own(); !good)
     return tl::unexpected<failure>{std::move(good.error())};
   if (!what.checks)
@@ -380,7 +382,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
   shared->detaches = threads.detaches();
   shared->replies = std::make_unique<detail::side_thread>(system);
   shared->kind = machine.kind;
-  shared->accepts_types = options.accept_types;
+  shared->accepts_types = detail::names_this_build(options.accept_types);
   node_actors all{system, shared, {}};
   std::vector<member_id> ids;
   for (const auto& n : nodes)

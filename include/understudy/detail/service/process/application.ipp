@@ -8,6 +8,7 @@
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/base/core/tools/thread_room.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/wire/polymorphic.hpp>
 #include <understudy/detail/runtime/recovery/piped_backup.hpp>
 #include <understudy/detail/runtime/recovery/rebuild.hpp>
@@ -76,8 +77,9 @@ UNDERSTUDY_SEAM void kept_metrics::append_to(std::vector<metric>& all) {
   deep_stack::run([&] {
     replica state{what.machine().machine};
     done = data.and_then([&](const remains& all) {
-      return rebuild(all, backup_name(o.verify), state, "state", {}, o.node.accept_types,
-                     check_of_kinds(o), o.node.accept_replay);
+      return rebuild(all, backup_name(o.verify), state, "state", {},
+                     names_this_build(o.node.accept_types), check_of_kinds(o),
+                     names_this_build(o.node.accept_replay));
     });
   });
   if (done)
@@ -90,6 +92,11 @@ UNDERSTUDY_SEAM void kept_metrics::append_to(std::vector<metric>& all) {
 [[nodiscard]] inline expected<void> complete(service_options& options, const application& what) {
   if (!options.admin.api.machine)
     options.admin.api = what.outline;
+  for (const auto& accepted : {options.node.accept_types, options.node.accept_replay})
+    if (!accepted.empty() && !names_this_build(accepted))
+      web::event_log{options.log_level}.warn("option_doubtful",
+                                             "the node accepts nothing for the build " + accepted
+                                                 + ", because this build is " + build_digest());
   for (const auto& line : wire::detail::unsupported_types())
     web::event_log{options.log_level}.warn("unsupported_type", line);
   options.admin.metrics = [own = options.admin.metrics, kept = what.metrics] {

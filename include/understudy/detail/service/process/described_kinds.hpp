@@ -4,6 +4,7 @@
 /// \file
 /// Checks the kinds in `admin_options::api`, which a service knows before its hosts start.
 
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/cluster/replica/state_checks.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
@@ -19,7 +20,7 @@ namespace understudy::detail {
 
 /// With several `mailboxes`, only the hosts know the member of each kind, so the check is empty.
 [[nodiscard]] inline state_check check_of_kinds(const service_options& o) {
-  if (!o.admin.api.check_of_kinds || o.node.accept_types)
+  if (!o.admin.api.check_of_kinds || names_this_build(o.node.accept_types))
     return {};
   const auto all = web::detail::catalog::of(o.admin.api);
   if (!all || all->mailboxes.size() != 1)

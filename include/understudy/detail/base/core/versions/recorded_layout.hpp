@@ -9,6 +9,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <string>
 #include <vector>
 
 namespace understudy::wire::detail {
@@ -27,6 +29,12 @@ struct recorded_layout {
   friend bool operator==(const recorded_layout&, const recorded_layout&) = default;
 
   template <class Archive> void serialize(Archive& archive) { archive(version, digest, types); }
+};
+
+/// The structs of the application in a record.
+struct struct_marks {
+  std::uint32_t version = 0;                        ///< of the record
+  std::map<std::string, std::uint32_t> newest = {}; ///< the version of its newest field, by name
 };
 
 /// The number of commands of a combined machine itself, and then of each member in its version. A

@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
@@ -202,7 +203,8 @@ public:
           from, id,
           fail(errc::rejected, why_no_switch_
                                    + ": first replace the wrong member. If only an order or a "
-                                     "cache differs, start the leader with --accept-replay"),
+                                     "cache differs, start the leader with --accept-replay "
+                                   + detail::build_digest()),
           s);
     complete_versions(what, *s.view.newest.content);
     if (auto good = judge(what, from, s.self, *s.view.newest.content); !good)
