@@ -131,6 +131,7 @@ public:
 
   void forget() {
     steps_.clear();
+    commands_.clear();
     is_stale_ = true;
   }
 
@@ -145,8 +146,11 @@ private:
   using nanoseconds = std::chrono::nanoseconds;
 
   struct step {
-    std::move_only_function<void(M&)> repeat;
+    applied_at at = {};
+    std::uint32_t fields = 0;
     std::uint32_t transaction_fields = fields_of_transaction;
+    std::size_t size = 0;                               ///< of its command in `commands_`
+    std::move_only_function<void(M&)> repeat = nullptr; ///< null: the step is a command
   };
 
   /// The copy is renewed once the steps have paid for its time. A step pays `step_share`, a
@@ -187,35 +191,49 @@ private:
                 std::uint32_t refused_in) {
     if (refused_in >= undone_refusals_since)
       return undo(machine);
-    remember(command.size(), [command, at, fields](M& older) {
-      std::ignore = code::apply(older, command, at, fields, nullptr);
-    });
+    if (!pay_for_step(command.size()))
+      return;
+    // A shared command would keep the node from reusing its buffers.
+    commands_.append_range(command.view());
+    steps_.push_back({.at = at, .fields = fields, .size = command.size()});
   }
 
   void remember(std::size_t size, std::move_only_function<void(M&)> repeat) {
+    if (pay_for_step(size))
+      steps_.push_back({.repeat = std::move(repeat)});
+  }
+
+  /// Returns false if the next command will renew the copy, so that the step is needless.
+  [[nodiscard]] bool pay_for_step(std::size_t size) {
     shares_ += step_share + nanoseconds{size};
     if (is_sampled())
       shares_ += (clock::now() - sample_began_) * static_cast<int>(steps_per_sample / 10);
-    if (is_stale_ || shares_ > std::max(least_shares, copy_time_))
+    if (shares_ > std::max(least_shares, copy_time_))
       forget();
-    else
-      steps_.push_back({std::move(repeat)});
+    return !is_stale_;
   }
 
   void undo(M& now) {
     const auto outer = fields_of_transaction;
-    for (auto& one : steps_) {
+    for (std::size_t next = 0; auto& one : steps_) {
       fields_of_transaction = one.transaction_fields;
-      one.repeat(older_.value());
+      const bytes command{std::span<const std::byte>{commands_}.subspan(next, one.size)};
+      next += one.size;
+      if (one.repeat)
+        one.repeat(older_.value());
+      else
+        std::ignore = code::apply(older_.value(), command, one.at, one.fields, nullptr);
     }
     fields_of_transaction = outer;
     steps_.clear();
+    commands_.clear();
     shares_ = {};
     deep_stack::run([&] { now = older_.value(); });
   }
 
   std::optional<M> older_;
   std::vector<step> steps_; ///< lead from `older_` to the present state, unless `is_stale_`
+  std::vector<std::byte> commands_;
   bool is_stale_ = true;
   nanoseconds copy_time_{0};
   nanoseconds shares_{0};
