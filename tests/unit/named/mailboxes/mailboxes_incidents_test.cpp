@@ -36,6 +36,8 @@ public:
       : world_{seed, format}, seen_{seen} {
     threads_max = random().chance(0.5) ? 256 : 2 + random().below(6);
     world_.on_applied = std::bind_front(&incident_run::follow, this);
+    world_.submit(mail::join{{1}, lease, 1}); // the first host sets the version of the kinds
+    world_.submit(mail::leave{{1}});
     for (auto left = 2 + random().below(3); left > 0; --left)
       add_node();
     watch();
@@ -95,6 +97,7 @@ private:
     mail::host_terms terms{lease, handle_limit, 20s, 5s, 1'000, {always_on}};
     for (const auto* kind : {"first", "middle", "last", "quick", "account", "transfer"})
       terms.kinds[kind] = {3, {100ms, 1s}, false, kind == quick_kind || kind == account_kind};
+    terms.version = 1'000;
     terms.origin = {at.id, random().next()};
     terms.contact_limit = mail_world::election_timeout;
     at.process = &all_.emplace_back(
@@ -184,6 +187,8 @@ private:
     }
     for (auto left = random().below(5); left > 0; --left)
       transfer();
+    for (const interval delay : {50ms, 300ms}) // a switch meets the transfers between two attempts
+      world_.schedule(delay, [this] { world_.submit(mail::raise_version{++kinds_version_}); });
     if (random().chance(0.5))
       flood_account();
   }
@@ -456,6 +461,7 @@ private:
   std::map<mail::message_number, int> deaths_;
   std::set<mail::message_number> taken_out_; ///< an operator has set them aside
   int name_deaths_ = 0;
+  std::uint32_t kinds_version_ = 1;
   mail::message_number excused_; ///< its deaths do not count for its name
   bool has_crashed_ = false;     ///< in the present incident
   bool knows_risk_ = false;      ///< the leader has reported it, and it lasts

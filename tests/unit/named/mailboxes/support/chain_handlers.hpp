@@ -186,6 +186,7 @@ private:
       report(handler_step::waits);
       terms.run = mail::run_terms::of(start_.number.value).number;
       terms.seen = journal_.take().value();
+      terms.version = work_.format >= 7 ? work_.version : 0;
       in_.sender.add_inner(
           letter_for(what), {{work_.of, count}, terms}, in_.now() + 2 * handle_limit,
           [this, then, life = std::weak_ptr{life_}](const expected<bytes>& got) {
@@ -248,6 +249,8 @@ private:
       if (std::exchange(own.repeats, false))
         return conclude(
             {{}, {{"fee", letter_for(steps_).body}, {"fee", {}, std::chrono::seconds{3}}}});
+      if (work_.format >= 7) // the price follows `me.version()`
+        own.cents += static_cast<int>(work_.version % 5);
       const auto withdraw = [this, own](std::size_t from, const std::function<void()>& otherwise) {
         auto step = steps_.at(from);
         step.cents = -own.cents;

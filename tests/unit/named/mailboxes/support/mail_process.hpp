@@ -204,7 +204,7 @@ private:
                             time);
       };
       const auto send = [this, due, take] {
-        mail::submit_lease_call(*due, 1, [&](const auto& what) {
+        mail::submit_lease_call(*due, terms_.version, [&](const auto& what) {
           call(command{.body = encode_command<structures::mailboxes>(what)}, due->deadline, take);
         });
       };
