@@ -209,7 +209,7 @@ template <class T, class A> void load(input_archive& archive, std::list<T, A>& i
   detail::load_sequence(archive, items);
 }
 
-/// cereal's function builds the heap anew, which reorders equal items. Its `save` stays in use.
+/// cereal's function rebuilds the heap, which reorders equal items. Its `save` stays in use.
 template <class T, class C, class Compare>
 void load(input_archive& archive, std::priority_queue<T, C, Compare>& items) {
   struct parts : std::priority_queue<T, C, Compare> {
