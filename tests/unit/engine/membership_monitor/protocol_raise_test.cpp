@@ -59,6 +59,23 @@ TEST_CASE_FIXTURE(old_data, "a leader stops instead of raising old data beside a
   CHECK(content().awaits_raise());
 }
 
+TEST_CASE_FIXTURE(old_data, "a deposed leader takes no report on links for an older member") {
+  auto view = log().view_of({1});
+  view.fresh_until = now();
+  const signs_of_life signs;
+  ticket_sequence tickets;
+  journal notes;
+  outbox out;
+  detail::protocol_raise raise{std::make_shared<const monitor_inputs>(founder(1, 5))};
+  const auto hear = [&](interval after) {
+    raise.on_presence({2}, {{1}, view, signs, now() + after, tickets, notes, out});
+  };
+  for (auto after = 0s; after < 5s; ++after)
+    CHECK_NOTHROW(hear(after));
+  view.fresh_until = now() + 6s; // a quorum confirms that it still leads
+  CHECK_THROWS_AS(hear(5s), invariant_broken);
+}
+
 TEST_CASE_FIXTURE(old_data, "the presence of a member that stops only delays the raise") {
   run(1s);
   tell(2, 1, presence{});

@@ -24,6 +24,7 @@
 #include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 #include <understudy/options/monitor_options.hpp>
 
+#include <algorithm>
 #include <format>
 #include <memory>
 #include <utility>
@@ -49,12 +50,13 @@ public:
       : options_{std::move(options)} {}
 
   /// Takes a `presence`. A single one proves nothing, because a node also sends it when it stops.
+  /// Voters in zones also send it to followers, so only the time of a confirmed leadership counts.
   void on_presence(member_id from, monitor_context s) {
     if (!s.view.leads || !s.roster().awaits_raise() || !find(s.roster(), from))
       return;
     if (term_ != s.view.term || s.now >= quiet_at_)
       begin_wait(s);
-    if (s.now >= waits_since_ + quiet_time())
+    if (std::min(s.now, s.view.fresh_until) >= waits_since_ + quiet_time())
       stop(from, s);
     quiet_at_ = s.now + quiet_time();
   }
