@@ -15,6 +15,9 @@
 
 namespace understudy {
 
+/// Minimum index at which a recovered cluster begins. No cluster reaches it without a recovery.
+inline constexpr std::int64_t recovery_jump_min = std::int64_t{1} << 40;
+
 /// A counter that can be compared, counted up and subtracted, but only within its own kind.
 template <class Tag> struct counter {
   std::uint64_t value = 0;

@@ -54,6 +54,7 @@ struct member_report {
   std::string public_problem = {}; ///< `problem` with only the public texts of errors
   bool is_only_slow = false;       ///< a slow disk is the whole `problem`
   bool differs = false;            ///< it has found a difference from another member
+  bool has_stopped = false;        ///< its state machine applies no further entries
 };
 
 } // namespace understudy

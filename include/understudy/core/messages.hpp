@@ -18,6 +18,7 @@
 #include <understudy/core/node_state.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/core/state_verdict.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
@@ -338,10 +339,12 @@ struct digest_report {
   bool is_reply = false;
   std::vector<digest_sum> sums = {}; ///< by index
   digest_sum state = {};             ///< in place of the sums: see `state_digested`
+  detail::witness sender = {};
 
   void fields(auto visit) {
     visit(is_reply, sums);
-    detail::added_in_protocol<13>(visit, state);
+    detail::added_in_protocol<13>(visit, state, sender.verdict, sender.is_trusted,
+                                  sender.copied_at);
   }
 };
 

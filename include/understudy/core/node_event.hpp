@@ -39,7 +39,7 @@ struct node_event {
     settings_differ,    ///< the cluster runs with other settings than given here
     source_changed,     ///< the puller pulls from `who` now
     copies_changed,     ///< the number of nodes that store a write before its reply has changed
-    machine_failed,     ///< the state machine stopped applying
+    machine_failed,     ///< the state machine stopped applying or serving
     enter_failed,       ///< the node cannot enter; `detail` has the reason
     node_stopped,       ///< an invariant broke, or storage failed: the node is down
     protocol_violation, ///< a peer sent a message that breaks the protocol
@@ -57,6 +57,7 @@ struct node_event {
     types_doubtful,   ///< a `serialize` omits a field, or a type differs from its recorded layout
     storage_slow,     ///< the syncs of this node's disk are slow, or one of them hangs
     storage_fast,     ///< the disk has recovered from `storage_slow`
+    machine_resumed,  ///< the state machine serves again, because the cluster agrees with it
   };
   kind what = kind::founded;
   member_id who = {};

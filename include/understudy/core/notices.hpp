@@ -15,6 +15,7 @@
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/log/state_mark.hpp>
 #include <understudy/detail/base/core/log/store_write.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
 #include <understudy/detail/base/core/members/starts.hpp>
@@ -190,7 +191,8 @@ struct peer_progress {
   bool loading = false;    ///< it is still loading its data
   bool busy = false;       ///< it loads or writes a snapshot, and must not receive the leadership
   std::uint64_t snapshot_bytes = 0; ///< that the leader has sent of its newest transfer
-  interval sync_time{0}; ///< of its disk (roster/sync_time.hpp); 0: it is quick or unknown
+  interval sync_time{0};      ///< of its disk (roster/sync_time.hpp); 0: it is quick or unknown
+  state_verdict verdict = {}; ///< only the monitor knows and sets it
 };
 
 /// The state of a node during a common founding, before a leader has written to its log.
@@ -220,7 +222,7 @@ struct core_view {
   bool leads = false;
   bool campaigning = false;
   bool term_committed = false;    ///< this node leads, and has committed an entry of its term
-  bool unfit = false;             ///< this node's state machine has stopped
+  bool unfit = false;             ///< this node's state machine has stopped, or serves nothing
   confirmed_state confirmed = {}; ///< durable: other nodes may count on it
   log_index led_from = {};        ///< the first entry of this node's term; 0: it does not lead
   log_position last = {};
@@ -246,6 +248,8 @@ struct core_view {
   bool needs_pull = false;    ///< the process was paused, so only a pull shows the age of the data
   interval open_sync_time{0}; ///< of this node's disk while a write is open, and otherwise 0
   log_time led_after = {};    ///< leading: the stamp of the last entry of the earlier terms
+  state_verdict verdict = {};
+  bool has_large_state = false; ///< a digest of the state would pause the replica for long
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------
@@ -364,22 +368,32 @@ struct digests_compared {
   digest_report own = {}; ///< for `peer`, unless it is empty
   std::optional<divergence> difference = {};
   std::vector<detail::sum_pair> proofs = {}; ///< by index; empty before `proofs_since`
+  detail::witness sender = {};               ///< of the peer's report
+  log_index copied_at = {};                  ///< of this node
 };
 
-/// The state machine has given other replies than the cluster, so the replica stops serving.
-struct distrust_state {
-  std::string why = {};
+/// The monitor's new verdict on this node's state, for the replica and the raft core.
+struct state_judged {
+  detail::verdict_record record = {};
+};
+
+/// Asks the replica for the digest of its present state. It may drop `then` without a call.
+struct mark_state {
+  std::function<void(detail::state_mark)> then = {};
 };
 
 /// Asks the snapshot writer for the `state_digested` of a frozen state.
 struct digest_state {
   log_index at = {};
   std::function<void(wire::output_archive&)> write = {};
+  log_index copied_at = {};
+  std::function<void(digest_sum)> then = {}; ///< if set, it receives the digest instead
 };
 
 /// The digest of the state at an entry `compare_states`.
 struct state_digested {
   digest_sum state = {};
+  log_index copied_at = {}; ///< as in `detail::witness`
 };
 
 // -- membership monitor -> request forwarder -> listener puller ----------------------------------
@@ -625,8 +639,8 @@ struct notice_types
                 seed_places, cluster_met, lead_alone, seed_refused, peer_reached, found_together,
                 peer_connected, enter_again, compare_digests, digests_compared, entries_stored,
                 read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later,
-                relay_chosen, keep_fresh, stop_announced, entries_awaited, distrust_state,
-                digest_state, state_digested> {};
+                relay_chosen, keep_fresh, stop_announced, entries_awaited, state_judged,
+                digest_state, state_digested, mark_state> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

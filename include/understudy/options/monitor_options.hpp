@@ -4,6 +4,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/node_state.hpp>
+#include <understudy/core/state_verdict.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
@@ -61,7 +62,7 @@ struct monitor_options {
   admission_policy admission = {};
   /// Sends the leader digests of the applied entries, to find members that differ.
   bool compares_digests = true;
-  /// Time between two comparisons of the members' states, if the state machine has `freeze()`; 0:
+  /// Time between two comparisons of the members' states, if they are small or have `freeze()`; 0:
   /// only an operator compares them.
   interval compare_states_every = std::chrono::seconds{3600};
   /// The kinds of named actors that tell a service without a name from others. A service sets them.
@@ -103,6 +104,7 @@ struct monitor_inputs : monitor_options {
   /// Returns the drafts of the kinds that this node has hosted; may be empty.
   std::function<std::vector<std::uint64_t>()> kind_drafts = {};
   detail::silence_encoder encode_silence = nullptr; ///< as in `machine_kind`
+  detail::verdict_record verdict = {};              ///< from the previous run of this id
 };
 
 /// Maximum number of seeds.

@@ -74,6 +74,8 @@ namespace understudy {
     return "storage_slow";
   case storage_fast:
     return "storage_fast";
+  case machine_resumed:
+    return "machine_resumed";
   }
   return "unlisted";
 }

@@ -10,6 +10,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/member_report.hpp>
 #include <understudy/core/node_state.hpp>
+#include <understudy/core/state_verdict.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/core/zone_survival.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
@@ -181,6 +182,7 @@ struct node_status {
   std::chrono::milliseconds slow_sync_time{0};
   bool electing = false;       ///< the node knows no leader, although a majority of the voters runs
   std::size_t named_slots = 0; ///< the share of this node's hosts in the 256 slots of named actors
+  state_verdict verdict = {};  ///< on this node's state, from its comparisons with other members
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
   std::string public_application_problem = {}; ///< internal: leaves out the text of an exception

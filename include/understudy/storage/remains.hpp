@@ -9,6 +9,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/log/state_mark.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
 #include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
@@ -42,6 +43,9 @@ struct remains {
   std::optional<entry> failed = {};
   /// The marks of replica/reply_sums.hpp. A file has them from `proofs_since` on.
   std::vector<digest_sum> marks = {};
+  // A file has the next fields from `state_verdicts_since` on.
+  detail::state_mark state = {};
+  bool is_doubtful = false; ///< the `state_verdict` of its node was not `right`
 
   /// Returns true if the node can vote in its cluster again, once it runs. A member that is marked
   /// can, until it is replaced.
@@ -75,6 +79,9 @@ struct remains {
 
 namespace detail {
 
+inline constexpr const char* doubtful_backup
+    = "this data is doubtful, because its node differed from other members";
+
 /// Reads as `remains_in` does, but leaves the image in its file. With `leaves_entries`, the older
 /// entries stay in their files too.
 [[nodiscard]] UNDERSTUDY_SEAM expected<remains>
@@ -88,9 +95,6 @@ enum class if_exists : std::uint8_t { refuse, replace };
 [[nodiscard]] constexpr const char* enumerators(if_exists) {
   return "refuse replace";
 }
-
-/// Minimum index at which a recovered cluster begins. No cluster reaches it without a recovery.
-inline constexpr std::int64_t recovery_jump_min = std::int64_t{1} << 40;
 
 /// Returns the index at which a cluster begins that is recovered at `now` from a log up to `last`.
 ///

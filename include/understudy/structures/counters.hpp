@@ -280,9 +280,9 @@ private:
   }
 
   /// Returns the last id that a lost cluster may have handed out. The index of a restored log
-  /// exceeds it, and only such a log reaches 2^40.
+  /// exceeds it, and only such a log reaches `recovery_jump_min`.
   [[nodiscard]] std::int64_t lost_ids_at(const applied_at& at) const {
-    const bool is_restored = skips_lost_ids_ && at.index.value >= std::uint64_t{1} << 40;
+    const bool is_restored = skips_lost_ids_ && at.index >= log_index{recovery_jump_min};
     return lost_ids_ == 0 && is_restored ? static_cast<std::int64_t>(at.index.value) : lost_ids_;
   }
 

@@ -20,8 +20,9 @@ struct state_comparison {
       : index{service
                   .ask({.method = "POST", .path = "/admin/compare", .is_repeatable = true})["index"]
                   .text},
-        members{await_reports(told, service,
-                              [this](const json_tree& one) { return has_digest(one); })} {}
+        members{await_reports(told, service, [this](const json_tree& one) {
+          return has_digest(one) || one["report"]["has_stopped"].text == "true";
+        })} {}
 
   [[nodiscard]] bool has_digest(const json_tree& member) const {
     return member["report"]["compared_at"].text == index;

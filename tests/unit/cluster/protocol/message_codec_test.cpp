@@ -382,6 +382,17 @@ TEST_CASE("only version 13 carries the marks of structs, and the request for a r
             .bootstraps);
 }
 
+TEST_CASE("a report of digests has its sender's verdict from version 13 on") {
+  const digest_report sent{.sender = {state_verdict::wrong, true, {9}}};
+  const auto sender_in = [&](std::uint32_t version) {
+    return decode(encode(sent, version), version).value().get<digest_report>().sender;
+  };
+  CHECK(sender_in(12).verdict == state_verdict::right);
+  CHECK(sender_in(13).verdict == state_verdict::wrong);
+  CHECK(sender_in(13).is_trusted);
+  CHECK(sender_in(13).copied_at == log_index{9});
+}
+
 TEST_CASE("no value is lost on a connection of either version") {
   auto all = protocol_samples::all();
   all.append_range(protocol_samples::of_version_13());

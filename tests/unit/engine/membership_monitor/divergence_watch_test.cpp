@@ -25,8 +25,8 @@ struct fixture {
   outbox out;
 
   void show(std::vector<member> members) {
-    view.newest.content
-        = std::make_shared<const configuration>(configuration{.cluster = {1}, .members = members});
+    view.newest.content = std::make_shared<const configuration>(
+        configuration{.cluster = {1}, .members = members, .voters = {{1}, {2}}});
   }
 
   /// Returns the context for a call, with an empty outbox.

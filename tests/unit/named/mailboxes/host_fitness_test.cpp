@@ -28,13 +28,15 @@ TEST_CASE("a process hosts again only when its own reason has ended") {
   CHECK(fitness.to_return(false).joins == terms::if_alone);
 }
 
-TEST_CASE("a process whose state machine has stopped never hosts again") {
+TEST_CASE("a process whose state machine has stopped hosts again only once its node replies") {
   host_fitness fitness;
   fitness.give_up(unfitness::lacks_threads);
   fitness.give_up(unfitness::machine_stopped);
   fitness.on_free_thread();
-  fitness.on_caught_up();
   CHECK(fitness.to_return(false).joins == terms::later);
+  CHECK(fitness.to_return(false).checks_node);
+  fitness.on_caught_up();
+  CHECK(fitness.to_return(false).joins == terms::now);
 }
 
 } // namespace host_fitness_test

@@ -47,17 +47,21 @@ struct office {
     hidden += secret;
     return items;
   }
-  [[nodiscard]] int query(look) const { return sold; }
+  [[nodiscard]] int query(look) const {
+    hidden += caches;
+    return sold;
+  }
   [[nodiscard]] office freeze() const { return *this; }
 
   int bonus = 0;
   int secret = 0;
   std::size_t buckets = 1;
+  int caches = 0;
   int sold = 0;
-  int hidden = 0;
+  mutable int hidden = 0;
   std::unordered_set<int> items = {};
   template <class Archive> void serialize(Archive& archive) {
-    archive(sold, hidden, items, not_stored(bonus, secret, buckets));
+    archive(sold, hidden, items, not_stored(bonus, secret, buckets, caches));
   }
 };
 
@@ -148,10 +152,72 @@ TEST_CASE_FIXTURE(fixture, "a member that differs from the majority serves nothi
       [&](const auto& now) { return now.leader && now.leader != nodes[0].id(); }, patience));
   CHECK(nodes[0].submit(office::sell{1}, patience).get() == 7);
 
+  const auto again = start(0, {.bonus = 1});
+  CHECK_FALSE(
+      again.query(office::look{}, {.consistency = consistency::local}, std::chrono::seconds{1})
+          .get());
+  CHECK(again.wait_until(
+      [](const auto& now) { return has_stopped(now) && now.verdict == state_verdict::wrong; },
+      patience));
+
   REQUIRE(start(0, {}).wait_until(is_ready, patience)); // the previous build
   CHECK(nodes[0].query(office::look{}, {}, patience).get() == 7);
   CHECK(nodes[1].wait_until([](const auto& now) { return now.ready && now.divergences.empty(); },
                             patience));
+}
+
+TEST_CASE_FIXTURE(fixture, "without a majority, the member that the operator trusts resumes") {
+  start_all({{.bonus = 1}, {}, {.bonus = 2}});
+  const auto reader = nodes[1].reader().value();
+  REQUIRE(nodes[0].submit(office::sell{6}).get());
+  REQUIRE(nodes[1].wait_until(has_stopped, patience));
+  CHECK_FALSE(nodes[1].status().trouble.detail.contains("leave"));
+  REQUIRE(nodes[0].wait_until(
+      [](const auto& now) { return now.verdict == state_verdict::disputed; }, patience));
+  CHECK(decode_remains(encode_remains(nodes[0].backup().get().value()).view()).value().is_doubtful);
+  CHECK_FALSE(nodes[0].snapshot_now().get());
+
+  nodes[1].body().trust([](const expected<bool>&) {});
+  REQUIRE(nodes[1].wait_until([](const auto& now) { return now.ready && now.leader == now.id; },
+                              patience));
+  CHECK(test_support::eventually([&] { return reader.view().query(office::look{}) == 6; }));
+  CHECK(nodes[0].submit(office::sell{1}, patience).get() == 7);
+  CHECK(nodes[0].wait_until([](const auto& now) { return now.verdict == state_verdict::wrong; },
+                            patience));
+  CHECK(nodes[0].body().look_at_remains().get().value().is_doubtful);
+  CHECK_FALSE(nodes[1].backup().get().value().is_doubtful);
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "a build with the same replies and another state neither serves nor restores") {
+  start_all({{}});
+  REQUIRE(nodes[0].submit(office::remember{1}).get());
+  const auto file = encode_remains(nodes[0].backup().get().value());
+  CHECK(start(0, {.secret = 1})
+            .wait_until(has_stopped, patience)
+            .value()
+            .trouble.detail.contains("another state"));
+  REQUIRE(start(0, {}).wait_until(is_ready, patience));
+  REQUIRE(start(0, {.secret = 1}, {.accept_replay = understudy::detail::build_digest()})
+              .wait_until(is_ready, patience));
+  const auto restore = [&](const office& build) {
+    return spawn_node<office>(
+               system, {.name = "new", .recover = decode_remains(file.view()).value()}, build)
+        .map([&](const node<office>& made) { nodes.push_back(made); });
+  };
+  CHECK(restore({.secret = 1}).error().detail.contains("--accept-replay"));
+  CHECK(restore({}));
+}
+
+TEST_CASE_FIXTURE(fixture, "a cache that its own build cannot replay is only reported") {
+  start_all({{.caches = 1}});
+  REQUIRE(nodes[0].query(office::look{}).get());
+  REQUIRE(nodes[0].submit(office::sell{1}).get());
+  const auto reports = std::make_shared<std::atomic<int>>();
+  const auto count
+      = [reports](const node_event& e) { *reports += e.detail.contains("not_stored") ? 1 : 0; };
+  REQUIRE(start(0, {.caches = 1}, {.on_event = count}).wait_until(is_ready, patience));
+  CHECK(test_support::eventually([&] { return *reports == 1; }));
 }
 
 TEST_CASE_FIXTURE(fixture, "a rolling update with accept_replay stops no member") {
@@ -205,6 +271,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(seen.divergences.at(0).peer == nodes[2].id());
   CHECK(nodes[1].use_machine_version(1).get().error().detail.find("different states")
         != std::string::npos);
+  REQUIRE(nodes[2].wait_until(has_stopped, patience));
+  CHECK_FALSE(nodes[2].backup().get());
   REQUIRE(nodes[2].leave().get());
   REQUIRE(nodes[0].wait_until([](const auto& now) { return now.divergences.empty(); }, patience));
   CHECK(nodes[1].use_machine_version(1).get());

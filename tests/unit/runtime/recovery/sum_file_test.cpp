@@ -20,22 +20,27 @@ TEST_CASE("the sums return only whole, and only to their own id") {
   const auto path = directory + '/' + detail::sum_file::name;
   std::filesystem::create_directory(directory + "/aside-0");
   detail::sum_file own{{7}, directory};
-  CHECK(own.read().empty());
+  CHECK(own.read().marks.empty());
   own.offer(detail::reply_sums{{{{0}, 0}, {{5}, 9}}});
+  own.offer(detail::state_mark{{{5}, 6}, true});
   own.store();
-  CHECK(own.read().size() == 2);
-  CHECK(detail::sum_file{{8}, directory}.read().empty());
+  const auto intact = own.read();
+  CHECK(intact.state == detail::state_mark{{{5}, 6}, true, detail::build_digest()});
+  CHECK(own.read().marks.size() == 2);
+  CHECK(detail::sum_file{{8}, directory}.read().marks.empty());
 
   const auto whole = detail::read_whole_file(path).value_or("");
   own.offer(detail::reply_sums{});
   own.store();
-  CHECK(own.read().size() == 1);
+  CHECK(own.read().marks.size() == 1);
   for (std::size_t at = 0; at < whole.size(); ++at) {
     auto flipped = whole;
     flipped[at] = static_cast<char>(~flipped[at]);
     for (const auto& damaged : {flipped, whole.substr(0, at)}) {
       std::ofstream{path} << damaged;
-      CHECK(own.read().empty());
+      const auto found = own.read();
+      CHECK(found.state == detail::state_mark{});
+      CHECK((found.marks.empty() || found.marks == intact.marks));
     }
   }
 }

@@ -55,6 +55,9 @@ public:
   void bootstrap(interval limit, taker<void> then) override {
     then(note("bootstrap", {}, limit).map([](log_index) {}));
   }
+  void trust(interval limit, taker<bool> then) override {
+    then(note("trust", {}, limit).map([](log_index) { return true; }));
+  }
   void give_up_vote(taker<void> then) override { then(spared); }
   void leave(taker<understudy::leave_ended> then) override {
     then(note("leave", {}, 0s).map([&](log_index) { return end; }));

@@ -230,6 +230,9 @@ template <class Archive> void message_field(Archive& archive, member& who) {
   archive(who);
   known_standing(archive, who);
 }
+template <class Archive> void message_field(Archive& archive, state_verdict& verdict) {
+  closed(archive, verdict, state_verdict::wrong);
+}
 template <class Archive> void message_field(Archive& archive, entry_run& entries) {
   archive(coded_entries{entries});
 }
@@ -241,7 +244,7 @@ void message_field(Archive& archive, std::shared_ptr<const member_report>& repor
   archive(r.term, r.commit, r.applied, r.problem, r.why_not_voter, r.pages.open, r.pages.admin,
           r.requests, r.commits, r.commit_seconds, r.decisions, r.forecast);
   added_in_protocol<13>(archive, r.remarks, r.named_slots, r.keeps_after, r.state, r.public_problem,
-                        r.is_only_slow, r.differs);
+                        r.is_only_slow, r.differs, r.has_stopped);
   if constexpr (Archive::is_loading::value)
     report = std::make_shared<const member_report>(std::move(r));
 }

@@ -33,7 +33,7 @@ public:
   /// Older sums stay for each multiple of this index, `sparse_max` of them.
   static constexpr std::uint64_t sparse_step = 1'024;
   static constexpr std::size_t sparse_max = 4'096;
-  /// Maximum number of sums in a sample.
+  /// Maximum number of recent sums in a sample.
   static constexpr std::size_t sample_max = 16;
 
   /// Begins after the entry `start`. `shared` is the sum that each replica should have there; none
@@ -66,7 +66,8 @@ public:
   }
 
   /// Returns the newest sums for a peer, and those of the previous samples in case they were lost.
-  /// Unless it `repeats`, it returns none once a peer's sums have covered the last entry.
+  /// Unless it `repeats`, it returns none once a peer's sums have covered the last entry. If it
+  /// does, it adds older sums at doubling distances, to find where a difference begins.
   [[nodiscard]] std::vector<digest_sum> sample(bool repeats = false) {
     if (compared_ == last_ && !repeats)
       return {};
@@ -75,8 +76,13 @@ public:
       sampled_.emplace(sparse_.back().index, sparse_.back().sum);
     while (sampled_.size() > sample_max)
       sampled_.erase(sampled_.begin());
+    auto chosen = sampled_;
+    for (std::size_t back = 1; repeats && back < 2 * sparse_.size(); back *= 2) {
+      const auto& one = sparse_[sparse_.size() - std::min(back, sparse_.size())];
+      chosen.emplace(one.index, one.sum);
+    }
     std::vector<digest_sum> all;
-    for (const auto& [index, sum] : sampled_)
+    for (const auto& [index, sum] : chosen)
       all.push_back({index, sum});
     return all;
   }

@@ -74,6 +74,9 @@ public:
     });
   }
 
+  /// Passes each waiting request to `refuse`.
+  void refuse_all(auto refuse) { waiting_.take_through(none, refuse); }
+
   /// Replies to the requests whose time is up.
   void wake(log_index applied, instant now, outbox& out) {
     waiting_.take_late(now, out, [&](const ask_replica& q) { answer(q, applied, out); });

@@ -60,13 +60,13 @@ namespace understudy {
 /// threw halfway, queries wait until the replica has rebuilt the state from a snapshot and the log.
 /// If that fails too, it refuses them.
 ///
-/// It also stops if its replies differ from those of its previous run, or of the other members. It
-/// then serves nothing from its state.
+/// It also stops if its replies or its state differ from those of its previous run, and then serves
+/// nothing from its state. Under a `state_verdict` that forbids serving, it keeps applying.
 class replica {
 public:
   using peer_messages = type_list<>;
   using notices = type_list<apply_entries, restore_snapshot, take_snapshot, rebuild_state,
-                            ask_replica, compare_digests, distrust_state>;
+                            ask_replica, compare_digests, state_judged, state_digested, mark_state>;
 
   /// Maximum number of waiting queries, then `overloaded`.
   static constexpr std::size_t waiting_max = 16'384;
@@ -82,12 +82,33 @@ public:
         drafts_{std::move(drafts)}, views_{std::move(views)} {}
 
   /// Takes the marks of the node's previous run. Call it before the first entry.
-  void compare_replay(std::vector<digest_sum> marks) {
+  void compare_replay(std::vector<digest_sum> marks, detail::state_mark state = {}) {
     sums_ = detail::reply_sums{std::move(marks)};
+    sums_.state = std::move(state);
   }
-  /// Returns null if the next run needs the marks from before the stop.
+
+  /// Takes the verdict of the node's previous run, so that no query precedes the monitor's notice.
+  void begin_with(const detail::verdict_record& before) {
+    state_judged notice{before};
+    outbox unused;
+    on(notice, {}, unused);
+  }
+
+  /// Returns null if the next run needs the marks from before the stop. A member that differs has
+  /// no marks, because they would stop a build that replays the log correctly.
   [[nodiscard]] const detail::reply_sums* sums() const {
-    return failed_ && !is_outvoted_ ? nullptr : &sums_;
+    static const detail::reply_sums none;
+    return !detail::serves(judged_.verdict) ? &none : failed_ ? nullptr : &sums_;
+  }
+
+  /// Returns the mark of the present state, if it needs and can have one. Takes the time of a
+  /// snapshot.
+  [[nodiscard]] std::optional<detail::state_mark> final_mark() const {
+    const auto sum = can_mark() && sums_.state.at.index < at_.index
+                         ? storage::detail::digest_of_state(saver())
+                         : std::nullopt;
+    return sum.transform(
+        [&](auto found) { return detail::state_mark{{at_.index, found}, was_queried_}; });
   }
 
   /// Lets the replica measure its queries, which it needs to limit their time.
@@ -105,7 +126,7 @@ public:
     if (m.copies != copies_)
       tell_outcomes(out);
     copies_ = m.copies;
-    answers_ = m.answer;
+    answers_ = m.answer && !withheld_;
     if (m.answer && outcomes_.empty())
       outcomes_.reserve(m.entries.size());
     auto due = m.entries.empty() ? log_index{} : m.entries.front().index;
@@ -144,6 +165,8 @@ public:
   void on(take_snapshot& m, instant, outbox& out) {
     if (failed_)
       return;
+    if (!detail::takes_snapshots(judged_.verdict))
+      return out.tell(not_written{"it keeps the log of the difference " + reason_of(judged_)});
     if (const auto until = m.can_wait ? sums_.doubted_until() : log_index{}; until.value > 0)
       return out.tell(not_written{.waits_for = until});
     auto good = checks_ ? checks_->run(*machine_) : expected<void>{};
@@ -187,12 +210,14 @@ public:
   }
 
   void on(ask_replica& m, instant now, outbox& out) {
-    if (m.kind == query_kind::watch && state_ != trust::wrong)
+    if (withheld_)
+      refuse(m.id, *withheld_, out);
+    else if (m.kind == query_kind::watch)
       feed_.ask(std::move(m), at_.index, now, out);
     else if (now > m.expires)
       refuse(m.id, public_failure(errc::timed_out, "the state machine was busy until the deadline"),
              out);
-    else if (failed_ && (m.at_least > at_.index || state_ == trust::wrong))
+    else if (failed_ && m.at_least > at_.index)
       refuse(m.id, why_stopped(), out);
     else if (m.at_least <= at_.index && state_ != trust::torn)
       line_up(m, now, out);
@@ -207,10 +232,13 @@ public:
   }
 
   void on(compare_digests& m, instant, outbox& out) {
-    if ((state_ == trust::wrong && !is_outvoted_) || sums_.doubted_until() != log_index{})
+    if ((failed_ && failed_->is_wrong) || sums_.doubted_until() != log_index{})
       return; // the sums of a doubtful replay must stop no other member
-    digests_compared result{
-        .peer = m.peer, .difference = digests_.compare(m.peer, m.theirs.sums, m.theirs.is_reply)};
+    digests_compared result{.peer = m.peer,
+                            .difference
+                            = digests_.compare(m.peer, m.theirs.sums, m.theirs.is_reply),
+                            .sender = m.theirs.sender,
+                            .copied_at = sums_.copied_at()};
     if (protocol_ >= detail::proofs_since)
       result.proofs = digests_.pairs(m.theirs.sums);
     if (m.theirs.sums.empty())
@@ -220,14 +248,26 @@ public:
     out.tell(std::move(result));
   }
 
-  /// Drops the marks, because they would stop a build that replays the log correctly.
-  void on(distrust_state& m, instant now, outbox& out) {
-    if (failed_)
-      return;
-    is_outvoted_ = true;
-    sums_ = detail::reply_sums{};
-    stop_serving(at_.index.next(), m.why, out);
-    answer_ready(now, out);
+  void on(state_judged& m, instant, outbox& out) {
+    judged_ = m.record;
+    if (!detail::serves(judged_.verdict))
+      return withhold(reason_of(judged_), out);
+    if (!(failed_ && failed_->is_wrong) && std::exchange(withheld_, std::nullopt))
+      tell_gap();
+  }
+
+  void on(state_digested& m, instant, outbox&) {
+    if (protocol_ >= detail::state_verdicts_since && sums_.state.at.index < m.state.index)
+      sums_.state = {m.state, was_queried_};
+  }
+
+  /// Without `freeze()`, only a small state is worth the pause.
+  void on(mark_state& m, instant, outbox& out) {
+    const auto then = [to = std::move(m.then), queried = was_queried_](digest_sum found) {
+      to({found, queried});
+    };
+    if (can_mark())
+      take_digest({.at = at_.index, .then = then}, small_state_bytes, out);
   }
 
   /// Ends the wait of queries whose time is up.
@@ -296,8 +336,11 @@ public:
   /// Returns the entry and the reason if the state machine has stopped.
   [[nodiscard]] const std::optional<machine_failed>& stopped() const { return failed_; }
 
-  /// Returns false if the state machine threw halfway and its state is not rebuilt.
-  [[nodiscard]] bool sound() const { return state_ == trust::sound; }
+  /// Returns false if the state is wrong or in doubt, or if it is torn and not rebuilt.
+  [[nodiscard]] bool sound() const { return state_ == trust::sound && !withheld_; }
+
+  /// Returns true while the replica serves nothing, because its state is wrong or in doubt.
+  [[nodiscard]] bool is_withheld() const { return withheld_.has_value(); }
 
   /// Returns the state machine in its initial state.
   [[nodiscard]] const machine_port& first_machine() const { return *blank_; }
@@ -321,15 +364,15 @@ private:
   static constexpr std::uint32_t plain_image = 1;
   static constexpr std::uint32_t image_with_sum = 2; ///< has the sum of digests after the sessions
   static constexpr std::uint64_t beside_state_bytes_max = 16 << 20;
+  static constexpr std::uint64_t small_state_bytes = 4 << 20;
   /// Time between the ticks before the end of a session, if the state machine has no `time_step`.
   static constexpr interval session_step = std::chrono::seconds{1};
 
   /// The consistency of the state machine with the log.
   enum class trust : std::uint8_t {
     sound,
-    torn,  ///< the state machine threw halfway
-    lost,  ///< the rebuild has failed, or a snapshot for which the state had to make space
-    wrong, ///< its replies differ from those that callers got
+    torn, ///< the state machine threw halfway
+    lost, ///< the rebuild has failed, or a snapshot for which the state had to make space
   };
 
   /// The memory of one session's consecutive replies in a batch, which are dropped together.
@@ -343,13 +386,21 @@ private:
     const wire::detail::canonical_encoding replies{protocol_ >= detail::proofs_since};
     const auto protocol_before = protocol_;
     sums_.begin_entry();
+    is_in_entry_ = true;
     auto result = std::visit([&](const auto& what) { return carry_out(what, e, out); }, *e.what);
     if (const auto ended = sessions_.take_ended(); !ended.empty())
       end_sessions(ended, e, out);
     if (failed_)
       return;
     if (const auto found = sums_.end_entry(e.index))
-      return stop_serving(e.index, changed_replay(*found), out);
+      return refuse_replay(
+          e.index, detail::entries_of(*found) + " with other replies than their callers got", out);
+    if (e.index == sums_.state.at.index && !has_marked_state(out)) [[unlikely]]
+      return refuse_replay(e.index,
+                           "the log to another state than the previous run had. If serialize "
+                           "writes a cache, mark it with not_stored",
+                           out);
+    is_in_entry_ = false;
     at_ = e.position();
     stamp_ = e.stamp;
     digests_.complete(e);
@@ -364,15 +415,41 @@ private:
     if (e.as<configuration_ptr>())
       return (protocol_ >= stored_digests_since && !digests_.shared_sum())
              || (protocol_ >= detail::proofs_since && protocol_before < detail::proofs_since);
-    return e.as<detail::restart_sums>() && protocol_ >= detail::proofs_since;
+    // A member that serves nothing keeps its difference, or it would seem repaired.
+    return e.as<detail::restart_sums>() && protocol_ >= detail::proofs_since
+           && (detail::serves(judged_.verdict) || e.index <= judged_.last);
   }
 
-  [[nodiscard]] static std::string changed_replay(const divergence& found) {
-    return "this build has replayed " + detail::entries_of(found)
-           + " with other replies than their callers got. Start the previous build, and change a "
-             "rule of apply only with a new version. If the change is harmless, start once with "
-             "--accept-replay "
-           + detail::build_digest();
+  void refuse_replay(log_index before, const std::string& how, outbox& out) {
+    stop(before,
+         "this build has replayed " + how
+             + ". Start the previous build, and change a rule of apply only with a new version. If "
+               "the change is harmless, start once with --accept-replay "
+             + detail::build_digest(),
+         false, out, true);
+    withhold(failed_->why, out);
+  }
+
+  /// Returns false if the state contradicts its mark. If the mark is from this very build, a cache
+  /// may explain that, and the replica only warns.
+  [[nodiscard]] bool has_marked_state(outbox& out) {
+    const auto& mark = sums_.state;
+    if (storage::detail::digest_of_state(saver()).value_or(mark.at.sum) == mark.at.sum)
+      return true;
+    if (!detail::names_this_build(mark.build))
+      return false;
+    out.tell(node_event{.what = node_event::kind::types_doubtful,
+                        .index = mark.at.index,
+                        .detail = "the replay has led to another state than this build had before "
+                                  "its restart. If serialize writes a cache, mark it with "
+                                  "not_stored"});
+    sums_.state = {};
+    return true;
+  }
+
+  [[nodiscard]] bool can_mark() const {
+    return protocol_ >= detail::state_verdicts_since && sound() && !failed_ && !is_in_entry_
+           && sums_.doubted_until() == log_index{};
   }
 
   /// Returns the index of the entry that applied the command which `e` names, or 0.
@@ -469,7 +546,7 @@ private:
 
   expected<bytes> carry_out(const detail::compare_states&, const entry& e, outbox& out) {
     if (protocol_ >= detail::proofs_since)
-      digest_state_at(e.index, out);
+      take_digest({.at = e.index, .copied_at = sums_.copied_at()}, UINT64_MAX, out);
     return {};
   }
 
@@ -478,12 +555,17 @@ private:
     return {};
   }
 
-  void digest_state_at(log_index index, outbox& out) const {
-    digest_state job{index};
+  [[nodiscard]] std::function<void(wire::output_archive&)> saver() const {
+    return [this](wire::output_archive& to) { machine_->save(to); };
+  }
+
+  /// Freezes the state for the snapshot writer, or else digests at most `bytes_max` here.
+  void take_digest(digest_state job, std::uint64_t bytes_max, outbox& out) const {
     static_cast<void>(thrown_by([&] { job.write = machine_->freeze(); })); // a snapshot reports it
     if (job.write)
       return out.tell(std::move(job));
-    storage::detail::tell_digest({index, [this](auto& to) { machine_->save(to); }}, out);
+    job.write = saver();
+    storage::detail::tell_digest(job, out, bytes_max);
   }
 
   expected<bytes> carry_out(const expire_sessions&, const entry& e, outbox&) {
@@ -564,7 +646,7 @@ private:
   }
 
   void tell_application(applied_command& change, const bytes& body) {
-    if (!on_applied_)
+    if (!on_applied_ || withheld_)
       return;
     const wire::detail::canonical_encoding outside_of_the_log{false};
     // The application may keep the change, which would keep whole frames and blocks without copies.
@@ -572,6 +654,11 @@ private:
     if (change.reply.size() <= bytes_pool::run_bytes_max)
       change.reply = bytes{change.reply.view()};
     on_applied_(change);
+  }
+
+  void tell_gap() {
+    applied_command gap{.index = at_.index, .stamp = stamp_, .cause = change_cause::gap};
+    tell_application(gap, {});
   }
 
   /// Returns the time at which the replica needs a `no_op`. Ticks before a deadline store the
@@ -645,14 +732,15 @@ private:
   }
 
   /// Stops applying before an entry. Reports the outcomes of earlier entries first.
-  void stop(log_index before, const std::string& why, bool torn, outbox& out) {
+  void stop(log_index before, const std::string& why, bool torn, outbox& out,
+            bool is_wrong = false) {
     tell_outcomes(out);
     if (torn)
       state_ = trust::torn;
     failed_ = machine_failed{.index = before,
                              .why = "before entry " + std::to_string(before.value) + ": " + why,
                              .torn = torn,
-                             .is_wrong = state_ == trust::wrong};
+                             .is_wrong = is_wrong};
     out.tell(*failed_);
     views_.refuse(before, why_stopped());
     feed_.end(why_stopped(), at_.index, out);
@@ -668,10 +756,17 @@ private:
             .public_text = "before entry " + std::to_string(failed_->index.value)};
   }
 
-  void stop_serving(log_index before, const std::string& why, outbox& out) {
-    state_ = trust::wrong;
-    stop(before, why, false, out);
-    views_.withdraw(why_stopped());
+  /// Refuses everything that would show the state.
+  void withhold(std::string why, outbox& out) {
+    withheld_ = {.code = errc::machine_stopped,
+                 .detail = std::move(why),
+                 .public_text = "the state of this node may be wrong"};
+    outcomes_.clear(); // the callers repeat their commands at the next leader
+    views_.withdraw(*withheld_);
+    const auto refuse_one = [&](const ask_replica& query) { refuse(query.id, *withheld_, out); };
+    feed_.refuse_all(refuse_one);
+    quiet_.take_late(instant::max(), out, refuse_one);
+    waiting_.take_through({UINT64_MAX}, refuse_one);
   }
 
   // -- snapshots ---------------------------------------------------------------------------------
@@ -757,8 +852,7 @@ private:
     feed_.history().skip(at_.index);
     digests_ = applied_digests{at_.index, sum};
     sums_.continue_at(at_.index);
-    applied_command gap{.index = at_.index, .stamp = stamp_, .cause = change_cause::gap};
-    tell_application(gap, {});
+    tell_gap();
     return {};
   }
 
@@ -770,12 +864,13 @@ private:
   // -- queries -----------------------------------------------------------------------------------
 
   [[nodiscard]] expected<bytes> run_query(const ask_replica& query, bool wants_news) const {
-    if (state_ == trust::lost || state_ == trust::wrong)
-      return tl::unexpected{why_stopped()};
+    if (withheld_ || state_ == trust::lost)
+      return tl::unexpected{withheld_ ? *withheld_ : why_stopped()};
     const read_at at{at_.index, stamp_, cluster_};
     expected<bytes> result;
     if (query.kind == query_kind::barrier)
       return result;
+    was_queried_ = true;
     const auto why = thrown_by([&] {
       result
           = wants_news ? machine_->answer_news(query.body, at) : machine_->answer(query.body, at);
@@ -864,7 +959,10 @@ private:
   draft_maker drafts_;
   applied_digests digests_;
   detail::reply_sums sums_;
-  bool is_outvoted_ = false; ///< `distrust_state` has stopped it
+  detail::verdict_record judged_;
+  std::optional<failure> withheld_; ///< the reason why the replica serves nothing
+  bool is_in_entry_ = false;        ///< an exception of `on_applied` leaves it set
+  mutable bool was_queried_ = false;
   std::shared_ptr<const detail::state_checks> checks_;
   detail::view_publisher views_;
 };

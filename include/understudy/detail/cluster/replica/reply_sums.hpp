@@ -12,6 +12,7 @@
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/log/state_mark.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
 
 #include <algorithm>
@@ -28,6 +29,8 @@ namespace understudy::detail {
 class reply_sums {
 public:
   static constexpr std::size_t marks_max = 64;
+
+  state_mark state; ///< the newest one, of this run or of an earlier one
 
   /// `earlier` is the last result of `copy_marks` in the previous run.
   explicit reply_sums(std::vector<digest_sum> earlier = {}) : marks_{std::move(earlier)} {
@@ -97,6 +100,10 @@ public:
     return next_ < marks_.size() ? marks_.back().index : log_index{};
   }
 
+  /// Returns the entry after which this node has computed its state by itself, also in earlier
+  /// runs.
+  [[nodiscard]] log_index copied_at() const { return marks_.front().index; }
+
   void mark_snapshot() {
     if (add_last(marks_))
       next_ = marks_.size();
@@ -126,7 +133,7 @@ private:
       return false;
     to.push_back(last_);
     if (to.size() > marks_max)
-      to.erase(to.begin());
+      to.erase(to.begin() + 1);
     return true;
   }
 

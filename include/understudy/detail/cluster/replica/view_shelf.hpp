@@ -133,9 +133,12 @@ public:
     changed_.notify_all();
   }
 
+  /// Fails all waits and the queries of the newest copy, until another copy replaces it.
   void withdraw(failure why) {
-    if (const auto copy = newest())
-      copy->date->is_wrong = true;
+    if (const std::lock_guard lock{mutex_}; newest_) {
+      newest_->date->is_wrong = true;
+      wanted_from_ = newest_->date->at.index.value;
+    }
     refuse({}, std::move(why));
   }
 

@@ -77,8 +77,13 @@ public:
     discarded_.push_back(std::move(m.what));
   }
 
-  /// A replay can have many such entries, of which only the newest counts.
-  void on(digest_state& m, instant, outbox&) { to_digest_ = std::move(m); }
+  /// A replay can have many comparisons, of which only the newest counts.
+  void on(digest_state& m, instant, outbox& out) {
+    if (m.then)
+      storage::detail::tell_digest(m, out);
+    else
+      to_digest_ = std::move(m);
+  }
 
   void wake(instant, outbox&) {}
 

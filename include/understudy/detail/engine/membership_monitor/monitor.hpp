@@ -20,7 +20,6 @@
 #include <understudy/detail/engine/membership_monitor/administration/protocol_raise.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/settings_watch.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/silence_reporter.hpp>
-#include <understudy/detail/engine/membership_monitor/administration/state_watch.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/version_watch.hpp>
 #include <understudy/detail/engine/membership_monitor/bootstrapper.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/admission.hpp>
@@ -194,10 +193,7 @@ public:
   }
 
   void on(member_id from, digest_report& what, instant now, outbox& out) {
-    if (what.state == digest_sum{})
-      divergences_.heard(from, what, context_at(now, out));
-    else
-      states_.heard(from, what, context_at(now, out));
+    divergences_.heard(from, what, context_at(now, out));
   }
 
   void on(member_id from, relayed& m, instant now, outbox& out) {
@@ -218,6 +214,8 @@ public:
     if (what.leads && !leadership_)
       leadership_.emplace(options_);
     view_ = std::move(what);
+    for (auto& one : view_.peers)
+      one.verdict = divergences_.judge().verdict_on(one.id);
     UNDERSTUDY_ASSERT(!view_.committed.content || view_.newest.content,
                       "a committed configuration is in the log");
     mark_.update(view_);
@@ -241,7 +239,7 @@ public:
     divergences_.compared(what, context_at(now, out));
   }
 
-  void on(state_digested& what, instant now, outbox&) { states_.take(what.state, now); }
+  void on(state_digested& what, instant now, outbox&) { divergences_.take(what, now); }
 
   void on(seed_met& m, instant, outbox&) { start_.met(m); }
   void on(seed_places& m, instant, outbox&) { start_.learn(m); }
@@ -294,6 +292,12 @@ public:
   /// `no_seed_answers` while a node is missing, and with another code if waiting cannot help.
   [[nodiscard]] expected<void> bootstrap() { return start_.release(view_, settled_); }
 
+  /// Takes an operator's decision that the replies of this member count.
+  [[nodiscard]] expected<void> trust() {
+    outbox unused;
+    return divergences_.trust(context_at(settled_, unused));
+  }
+
   void on(calls_drained&, instant, outbox&) { leaver_.drained(), reentry_.drained(); }
   void wake(instant, outbox&) {}
 
@@ -326,11 +330,9 @@ public:
       if (!leaver_.has_begun() && !leaver_.stop().is_announced())
         leader_zone_.pump(s, links_, options_->election_timeout,
                           leadership_ && leadership_->must_stay());
-      if (!awaiting_raise()) { // the replies and states of old data prove no difference
-        divergences_.pump(s);
-        states_.pump(options_->compare_states_every, s);
-      }
-      admin_.hold_switch(options_->accepts_replay ? "" : states_.problem(s));
+      if (!awaiting_raise()) // the replies and states of old data prove no difference
+        divergences_.pump(s, options_->compare_states_every);
+      admin_.hold_switch(options_->accepts_replay ? "" : divergences_.problem_of_states(s));
       for (const auto who : ends_.pump(s))
         detail::silence_reporter::report_end(who, *options_, s, ends_);
       silent_.pump(*options_, s, ends_);
@@ -346,6 +348,7 @@ public:
     requests_.pump(s, admin_, probe_.relay());
     admin_.pump(s);
     requests_.collect(s, admin_);
+    divergences_.announce(out);
   }
 
   // -- for status ------------------------------------------------------------------------------
@@ -363,8 +366,6 @@ public:
       result.refusal = refusal_.first;
     result.trails = lag_.trails();
     result.divergences = divergences_.found();
-    result.divergences.insert(result.divergences.end(), states_.found().begin(),
-                              states_.found().end());
     result.relay = probe_.relay();
     if (leadership_)
       result.plan = leadership_->plan();
@@ -375,7 +376,11 @@ public:
   [[nodiscard]] const class journal& journal() const { return journal_; }
 
   /// Returns the digest of this node's state at the newest comparison.
-  [[nodiscard]] digest_sum compared_state() const { return states_.own(); }
+  [[nodiscard]] digest_sum compared_state() const { return divergences_.state(); }
+
+  [[nodiscard]] const detail::verdict_record& verdict() const {
+    return divergences_.judge().record();
+  }
 
   /// Returns the state of the raft core, as this monitor last received it.
   [[nodiscard]] const core_view& view() const { return view_; }
@@ -595,8 +600,8 @@ private:
   detail::protocol_raise raise_{options_};
   detail::layout_watch layouts_ = {};
   leader_zone_keeper leader_zone_ = {};
-  divergence_watch divergences_{options_->compares_digests, options_->accepts_replay};
-  detail::state_watch states_ = {};
+  divergence_watch divergences_{options_->compares_digests, options_->accepts_replay,
+                                options_->verdict};
   detail::end_watch ends_ = {};
   detail::silence_reporter silent_ = {};
   detail::voter_links links_ = {};

@@ -48,6 +48,12 @@ public:
     return asked_ && asked_->is_own && !made_ && !state.options.machine_freezes;
   }
 
+  /// Returns true if a snapshot pauses the state machine for long.
+  [[nodiscard]] static bool needs_turn(const core_state& state) {
+    return !state.options.machine_freezes && state.image
+           && state.image->size() >= state.options.snapshot_turn_bytes;
+  }
+
   void consider(core_state& state, instant now, outbox& out) {
     if (installs_ != state.counts.installs) {
       installs_ = state.counts.installs;
@@ -144,7 +150,7 @@ private:
   };
 
   void ask(core_state& state, instant now, outbox& out) {
-    if (state.machine_failed) {
+    if (state.stops_applying) {
       state.turn = turn_step::none;
       return orders_.refuse(errc::machine_stopped, out);
     }
@@ -251,11 +257,6 @@ private:
     orders_.asked();
     made_ = state.image;
     out.tell(stage_snapshot{made_});
-  }
-
-  [[nodiscard]] static bool needs_turn(const core_state& state) {
-    return !state.options.machine_freezes && state.image
-           && state.image->size() >= state.options.snapshot_turn_bytes;
   }
 
   /// Returns true if another snapshot covers the new one by now.

@@ -48,7 +48,7 @@ public:
                   found_cluster, entered_cluster, track_members, change_roster, change_voters,
                   transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
                   found_together, entries_stored, stored_read, chunk_stored, not_written,
-                  entries_awaited>;
+                  entries_awaited, state_judged>;
 
   /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
   /// incarnation of `self`, and must have no gaps.
@@ -238,7 +238,7 @@ public:
 
   void on(not_written& m, instant now, outbox& out) {
     compaction_.on(m, state_, now, out);
-    if (m.waits_for == log_index{})
+    if (m.waits_for == log_index{} && !detail::awaits_decision(state_.judged.verdict))
       loan_.retry(state_, intake_, out);
   }
 
@@ -256,6 +256,12 @@ public:
   void on(machine_failed& m, instant now, outbox& out) {
     state_.machine_stopped(m, out);
     wake(now, out);
+  }
+
+  void on(state_judged& m, instant now, outbox& out) {
+    state_.take_verdict(m.record, out);
+    if (started_)
+      wake(now, out);
   }
 
   void on(peer_lost& m, instant now, outbox& out) {
@@ -497,7 +503,9 @@ private:
             .slow_sync_time = disk_.slow_time(),
             .needs_pull = summary.needs_pull,
             .open_sync_time = is_writing ? state_.sync_time : interval{0},
-            .led_after = leader ? leader->led_after() : log_time{}};
+            .led_after = leader ? leader->led_after() : log_time{},
+            .verdict = state_.judged.verdict,
+            .has_large_state = compaction::needs_turn(state_)};
   }
 
   /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.

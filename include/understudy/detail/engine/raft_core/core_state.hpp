@@ -82,9 +82,11 @@ public:
   log_position refused_with;             ///< the log's end at the last `newer_log` refusal
   term_number led;                       ///< the term in which this node led last
   bool half_installed = false;           ///< a snapshot has arrived in part
-  bool machine_failed = false;           ///< this node cannot apply, so it should not lead
-  failure why_stopped;                   ///< the reason for `machine_failed`
-  bool is_wrong = false;                 ///< see `machine_failed::is_wrong`
+  bool machine_failed = false;           ///< this node cannot apply or serve, so it should not lead
+  bool stops_applying = false;
+  detail::verdict_record judged;
+  failure why_stopped;        ///< the reason for `machine_failed`
+  bool is_wrong = false;      ///< see `machine_failed::is_wrong`
   bool removed = false;       ///< a committed configuration has removed this node permanently
   bool may_lead_alone = true; ///< this node may campaign as the only voter
   bool may_start = false;     ///< all founders have stored the first configuration: see `can_found`
@@ -142,21 +144,27 @@ public:
 
   /// Records that the state machine has stopped. If it threw halfway, the log restores its state.
   void machine_stopped(const understudy::machine_failed& m, outbox& out) {
-    machine_failed = true;
+    stops_applying = true;
     is_wrong = m.is_wrong;
-    why_stopped = {.code = errc::machine_stopped,
-                   .detail = "the state machine stopped " + m.why,
-                   .leader = self,
-                   .public_text = "the state machine has stopped"};
     if (m.torn)
       out.tell(rebuild_state{
           image, log.slice(std::max(covered(), log.base().index).next(), m.index.previous()),
           log.stored().between(covered(), std::min(log.base().index, m.index.previous()))});
-    out.tell(node_event{.what = node_event::kind::machine_failed,
-                        .who = self,
-                        .index = m.index,
-                        .code = errc::machine_stopped,
-                        .detail = m.why});
+    stop_serving(m.index, m.why, out);
+  }
+
+  void take_verdict(const detail::verdict_record& own, outbox& out) {
+    if (std::exchange(judged, own).verdict == own.verdict || stops_applying)
+      return;
+    if (!detail::serves(own.verdict))
+      stop_serving(own.last, detail::reason_of(own), out);
+    else if (std::exchange(machine_failed, false))
+      out.tell(node_event{.what = node_event::kind::machine_resumed, .who = self});
+  }
+
+  /// Returns true if the snapshot may have a difference from the right members.
+  [[nodiscard]] bool withholds_snapshot() const {
+    return is_wrong || (!detail::takes_snapshots(judged.verdict) && covered() > judged.agreed);
   }
 
   [[nodiscard]] term_number term() const { return ballot_.term; }
@@ -289,7 +297,7 @@ public:
   /// Returns true if the state machine is reading or writing a snapshot, or has more than
   /// `catch_up_gap` committed entries to apply. All writes would wait if this node led.
   [[nodiscard]] bool is_loading() const {
-    return !machine_failed
+    return !stops_applying
            && (turn == turn_step::writing || applied < covered()
                || commit_ - applied > options.catch_up_gap);
   }
@@ -403,7 +411,7 @@ public:
   /// files go one run at a time, because only memory limits their size.
   void hand_over(log_index through, bool answer, std::uint32_t copies, outbox& out) {
     const auto limit = std::min({through, commit_, applied + options.apply_window});
-    if (machine_failed || limit <= handed_)
+    if (stops_applying || limit <= handed_)
       return;
     auto part = entries_from(handed_.next(), limit, options.apply_window);
     if (!part || (handed_ < log.base().index && applied < handed_))
@@ -413,9 +421,23 @@ public:
   }
 
 private:
+  void stop_serving(log_index at, const std::string& why, outbox& out) {
+    machine_failed = true;
+    why_stopped = {.code = errc::machine_stopped,
+                   .detail = "the state machine stopped " + why,
+                   .leader = self,
+                   .public_text = "the state machine has stopped"};
+    out.tell(node_event{.what = node_event::kind::machine_failed,
+                        .who = self,
+                        .index = at,
+                        .code = errc::machine_stopped,
+                        .detail = why});
+  }
+
   /// Keeps a snapshot of committed entries for the compaction if this node needs it.
   void borrow(std::shared_ptr<const snapshot> what, outbox& out) {
-    if (what->at.index > needs_snapshot_after() && agrees_at(what->at))
+    if (what->at.index > needs_snapshot_after() && agrees_at(what->at)
+        && !detail::awaits_decision(judged.verdict))
       borrowed.swap(what);
     if (what)
       out.tell(discard_later{std::move(what)});

@@ -227,8 +227,8 @@ private:
         || (asked.cluster && asked.cluster != known.content->cluster))
       return pull_reply{.verdict = pull_verdict::refused};
     if (asked.from.index < state.log.oldest())
-      return state.is_wrong ? pull_reply{.verdict = pull_verdict::refused}
-                            : with_chunk(from, asked, state);
+      return state.withholds_snapshot() ? pull_reply{.verdict = pull_verdict::refused}
+                                        : with_chunk(from, asked, state);
     if (asked.from.index > state.commit())
       return time_is_up ? std::optional{pull_reply{.verdict = pull_verdict::behind}} : std::nullopt;
     if (state.log.position_at(asked.from.index) != asked.from)

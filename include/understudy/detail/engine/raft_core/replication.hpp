@@ -227,7 +227,7 @@ private:
         && (window.next() == 0 || peer.image()->at.index < state.log.oldest()
             || now - peer.last_answer > transfer_patience))
       peer.begin_snapshot(state.image);
-    if (peer.full || state.is_wrong) // a full disk could not store the snapshot
+    if (peer.full || state.withholds_snapshot()) // a full disk could not store the snapshot
       return;
     const auto bytes_max = std::min(usable_bytes(o), 32 * o.snapshot_chunk_bytes);
     while (window.has_room(peer.image()->size(), bytes_max)) {

@@ -130,7 +130,7 @@ public:
     const bool new_term = v.term != view().term;
     const bool was_leading = view().leads;
     const bool new_leader = finder_.update(v);
-    const bool halted = v.unfit && !std::exchange(unfit_, true);
+    const bool halted = !std::exchange(unfit_, v.unfit) && v.unfit;
     if (v.newest.content)
       rules_ = v.newest.content->rules;
     if (v.committed.content)

@@ -81,12 +81,12 @@ public:
   }
 
   void on_free_thread() { lacks_threads_ = false; }
-  void on_caught_up() { has_stalled_ = lags_ = false; }
+  void on_caught_up() { has_stalled_ = lags_ = has_stopped_ = false; }
 
   /// A slow host is better than none, so it joins a cluster without hosts.
   [[nodiscard]] return_terms to_return(bool has_clogged_pool) const {
     if (lacks_threads_ || has_stopped_)
-      return {return_terms::later, false, "this process cannot run actors"};
+      return {return_terms::later, has_stopped_, "this process cannot run actors"};
     if (has_stalled_)
       return {return_terms::later, true, "the node applies no entries"};
     if (lags_)

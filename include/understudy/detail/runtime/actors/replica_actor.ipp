@@ -40,7 +40,8 @@ private:
     // The board gets a new version before any reply that shows a later entry.
     if (const auto now = part<replica>().version(); std::exchange(version_, now) != now)
       shared().board.update([&](status_notes& notes) { notes.applied_version = now; });
-    if (const auto* applied = notice.as<applied_through>())
+    if (const auto* applied = notice.as<applied_through>();
+        applied && !part<replica>().is_withheld())
       keeper_.batch_applied(applied->index);
     return false;
   }
@@ -61,6 +62,9 @@ private:
 
   void closing() override { keeper_.node_closes(); }
   void ending() override {
+    if (shared().sums->has_directory() && !frozen())
+      if (auto last = part<replica>().final_mark())
+        shared().sums->offer(std::move(*last));
     shared().sums->store();
     keeper_.actor_ends();
   }

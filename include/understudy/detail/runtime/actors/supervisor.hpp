@@ -174,6 +174,11 @@ private:
                          .detail = what.detail,
                          .public_text = "before entry " + std::to_string(what.index.value)};
       });
+    if (what.what == node_event::kind::machine_resumed)
+      shared_->board.update([](status_notes& notes) {
+        if (notes.trouble.code == errc::machine_stopped)
+          notes.trouble = {};
+      });
     if (what.what == node_event::kind::enter_failed || what.what == node_event::kind::evicted)
       shared_->board.update(
           [&](status_notes& notes) { notes.obstacle = {what.code, what.detail}; });

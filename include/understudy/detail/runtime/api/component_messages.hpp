@@ -45,7 +45,8 @@ UNDERSTUDY_MESSAGES_FROM(
     understudy::stored_read, understudy::store_chunk, understudy::drop_chunks,
     understudy::chunk_stored, understudy::discard_later, understudy::relay_chosen,
     understudy::keep_fresh, understudy::stop_announced, understudy::entries_awaited,
-    understudy::distrust_state, understudy::digest_state, understudy::state_digested)
+    understudy::state_judged, understudy::digest_state, understudy::state_digested,
+    understudy::mark_state)
 
 // The macro needs the name of each type. So these templates declare the rows of `message_table`.
 #if UNDERSTUDY_CAF_1

@@ -120,6 +120,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
   void announce_stop() const;
   /// Calls `monitor::bootstrap`.
   void bootstrap(result_taker<bool> then = {}) const;
+  /// Calls `monitor::trust`.
+  void trust(result_taker<bool> then) const;
 
   /// If `then` is set, it receives the result in place of the future.
   std::future<expected<leave_result>> end(detail::way_to_end how, interval limit,

@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -21,7 +22,7 @@ namespace understudy::detail {
 class directory_keeper {
 public:
   using peer_messages = type_list<>;
-  using notices = type_list<entered_cluster, node_event>;
+  using notices = type_list<entered_cluster, node_event, state_judged>;
 
   /// `directory` is empty if the node has another store. `old_log` is the path of a log that did
   /// not fit on the disk twice, if there is one.
@@ -42,7 +43,13 @@ public:
       static_cast<void>(store_note(directory_, diverged_note, self_));
   }
 
+  void on(state_judged& m, instant, outbox&) {
+    unstored_ = m.record;
+    store_verdict();
+  }
+
   void wake(instant now, outbox& out) {
+    store_verdict();
     if (!sums_)
       return;
     sums_->store();
@@ -52,10 +59,18 @@ public:
   void settle(instant, outbox&) {}
 
 private:
+  /// After a failure, the next call tries again.
+  void store_verdict() {
+    if (unstored_ && !directory_.empty()
+        && store_note(directory_, verdict_note, stored_verdict{self_, *unstored_}))
+      unstored_.reset();
+  }
+
   member_id self_;
   std::string directory_;
   std::string old_log_;
   std::shared_ptr<sum_file> sums_;
+  std::optional<verdict_record> unstored_;
 };
 
 } // namespace understudy::detail

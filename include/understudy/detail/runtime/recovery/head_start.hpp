@@ -11,14 +11,11 @@
 /// - `aside-N/roster` replaces a log that had to make space. It has one encoded configuration.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/core/text_file.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
-#include <understudy/detail/cluster/storage/new_file.hpp>
-#include <understudy/detail/cluster/storage/posix_directory.hpp>
+#include <understudy/detail/runtime/recovery/note_files.hpp>
 #include <understudy/storage/any_store.hpp>
 #include <understudy/storage/remains.hpp>
-#include <understudy/wire/codec.hpp>
 
 #include <cstdint>
 #include <filesystem>
@@ -26,7 +23,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -52,20 +48,6 @@ namespace detail {
 
 inline constexpr const char* diverged_note = "aside-0/diverged";
 inline constexpr const char* roster_note = "roster";
-
-/// Writes a small file durably. Returns true on success.
-template <class T>
-[[nodiscard]] bool store_note(const std::string& directory, const char* name, const T& content) {
-  const auto in = storage::posix_directory::open(directory, storage::access::look);
-  const auto fill = [&](storage::file& to) { return to.write(0, wire::encode(content).view()); };
-  return in && storage::make_file(**in, name, fill);
-}
-
-/// Reads a file of `store_note`. Fails if the file is missing or cannot be decoded.
-template <class T> [[nodiscard]] expected<T> read_note(const std::filesystem::path& path) {
-  const auto content = detail::read_whole_file(path).value_or("");
-  return wire::decode<T>(std::as_bytes(std::span{content}), "note");
-}
 
 /// Returns the content of an `aside-N/`; none if it cannot be read.
 [[nodiscard]] inline std::optional<head_start> open_aside(const std::filesystem::path& path) {

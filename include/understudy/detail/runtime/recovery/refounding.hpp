@@ -119,7 +119,7 @@ namespace detail {
 [[nodiscard]] inline expected<void> replay_checked(const remains& from, replica& state,
                                                    const refounding_hooks& hooks) {
   if (!hooks.accept_replay)
-    state.compare_replay(from.marks);
+    state.compare_replay(from.marks, hooks.accept_types ? state_mark{} : from.state);
   if (auto done = replay(from, state, hooks.on_loading); !done)
     return done;
   if (const auto& failed = state.stopped())

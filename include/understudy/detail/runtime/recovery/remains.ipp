@@ -7,6 +7,7 @@
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/cluster/storage/service_mark.hpp>
 #include <understudy/detail/cluster/storage/store_recovery.hpp>
+#include <understudy/detail/runtime/recovery/note_files.hpp>
 #include <understudy/detail/runtime/recovery/sum_file.hpp>
 #include <understudy/storage/remains.hpp>
 
@@ -33,6 +34,8 @@ UNDERSTUDY_SEAM expected<remains> remains::loaded() const try {
   remains all{node, runs, {kept.vote, kept.base, {}, kept.commit}, committed, {}, taken};
   all.failed = failed;
   all.marks = marks;
+  all.state = state;
+  all.is_doubtful = is_doubtful;
   if (kept.base && kept.base->file) {
     auto base = kept.base->loaded();
     if (!base)
@@ -109,7 +112,10 @@ open_directory(const std::string& path, const load_hook& on_loading, bool leaves
   remains left{.node = found->ballots.owner.node,
                .kept = {.vote = found->ballots.vote, .base = found->base.content},
                .service = storage::service_in(**held).value_or("")};
-  left.marks = sum_file{left.node, path}.read();
+  auto sums = sum_file{left.node, path}.read();
+  left.marks = std::move(sums.marks);
+  left.state = std::move(sums.state);
+  left.is_doubtful = read_verdict(path, left.node).verdict != state_verdict::right;
   if (left.kept.base)
     left.committed = left.kept.base->at.index;
   if (!found->segments.log.holds_base())

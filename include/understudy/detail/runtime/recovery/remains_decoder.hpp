@@ -79,6 +79,8 @@ public:
         from(all_.service);
       if (roster && roster->protocol_version >= proofs_since && from.left() > 0)
         from(all_.marks);
+      if (roster && roster->protocol_version >= state_verdicts_since && from.left() > 0)
+        from(all_.state, all_.is_doubtful);
       meter_.finish();
     };
     return content_slice{content_, 0, content_->size()}.decode(read).map(

@@ -80,6 +80,9 @@ private:
       return encoded({disarmed(*last)});
     if (std::exchange(has_ended_, true))
       return {};
+    if (protocol_of(*what_) >= state_verdicts_since
+        && (what_->state != state_mark{} || what_->is_doubtful))
+      return wire::encode(what_->service, what_->marks, what_->state, what_->is_doubtful);
     if (!what_->marks.empty() && protocol_of(*what_) >= proofs_since)
       return wire::encode(what_->service, what_->marks);
     if (what_->service.empty() || protocol_of(*what_) < named_backups_since)

@@ -8,7 +8,8 @@
 /// its position, log time, configuration index, configuration, image and digest, and the entries.
 /// Each entry has the bytes of its record in a log (storage/entry_record.hpp).
 /// If the cluster uses protocol version 7 or later, the name of its service may follow. From
-/// version 12 on, the marks of replica/reply_sums.hpp may follow that name.
+/// version 12 on, the marks of replica/reply_sums.hpp may follow that name. From version 13 on,
+/// `remains::state` and `remains::is_doubtful` may follow the marks.
 ///
 /// `remains::failed` is the last entry, as a command of session 0. No release applies such a
 /// command. Its `number` is the actual session, and its `answered_below` has all bits set.

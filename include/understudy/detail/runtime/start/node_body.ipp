@@ -287,6 +287,11 @@ UNDERSTUDY_SEAM void node_body::bootstrap(result_taker<bool> then) const {
       *this, [](monitor& m) { return m.bootstrap().map([] { return true; }); }, std::move(then)));
 }
 
+UNDERSTUDY_SEAM void node_body::trust(result_taker<bool> then) const {
+  static_cast<void>(detail::ask_monitor<bool>(
+      *this, [](monitor& m) { return m.trust().map([] { return true; }); }, std::move(then)));
+}
+
 UNDERSTUDY_SEAM void node_body::announce_stop() const {
   post_from_outside(newest()->engine->monitor, from_sibling{stop_announced{}});
 }

@@ -36,12 +36,13 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
   auto result = slot->future();
   const auto now = body.newest();
   const auto look = [slot, finish, system = &body.system, self = body.id(),
-                     marks
-                     = now->shared->sums ? now->shared->sums->offered() : std::vector<digest_sum>{},
+                     sums = now->shared->sums ? now->shared->sums->offered() : sum_file::content{},
                      service = body.kind().service](const raft_core& core) {
     auto found = std::make_shared<unread_remains>(remains_of(core, self));
     found->known.service = service;
-    found->known.marks = marks;
+    found->known.marks = sums.marks;
+    found->known.state = sums.state;
+    found->known.is_doubtful = core.state().judged.verdict != state_verdict::right;
     found->known.taken = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
     run_in_thread(*system, [slot, finish, found = std::move(found)] {
       slot->answer(std::invoke(finish, std::exchange(*found, {})));
@@ -59,9 +60,22 @@ public:
       : node_{of}, end_{end_of_wait(std::chrono::steady_clock::now(), limit)} {}
 
   [[nodiscard]] expected<remains> take() const {
-    if (const auto trouble = node_.status().trouble; trouble.code == errc::machine_stopped)
-      return fail(trouble.code, "the state machine stopped " + trouble.detail
-                                    + "; ask another node, or use nodectl backup --before-failure");
+    return check_machine().and_then([&] { return read(); }).and_then([&](remains all) {
+      return check_machine().map([&] { return std::move(all); });
+    });
+  }
+
+private:
+  [[nodiscard]] expected<void> check_machine() const {
+    const auto now = node_.status();
+    if (now.trouble.code != errc::machine_stopped)
+      return {};
+    return fail(now.trouble.code,
+                "the state machine stopped " + now.trouble.detail + "; ask another node"
+                    + (serves(now.verdict) ? ", or use nodectl backup --before-failure" : ""));
+  }
+
+  [[nodiscard]] expected<remains> read() const {
     const bool has_lost_files = node_.status().has_lost_files();
     const auto newest
         = has_lost_files ? backup_taker{node_, std::min(left() / 2, barrier_limit)}.read_barrier()
@@ -76,13 +90,30 @@ public:
     if (!node_.wait_until([&](const node_status& now) { return now.applied >= *newest; }, left()))
       return fail(errc::stale, "this node has not applied entry " + std::to_string(newest->value)
                                    + " yet; take the backup from another node");
+    const auto state = mark_of_state();
     return await(node_.open_remains()).and_then([&](remains all) {
       const auto marked = all.marks.empty() ? log_index{} : all.marks.back().index;
-      return backup_of(std::move(all), std::max(*newest, marked));
+      if (state)
+        all.state = with_build(*state);
+      const auto last = std::max({*newest, marked, all.state.at.index});
+      return backup_of(std::move(all), last);
     });
   }
 
-private:
+  /// Leaves half of the time to the backup itself.
+  [[nodiscard]] expected<state_mark> mark_of_state() const {
+    const failure none{errc::timed_out, "the state has no digest"};
+    auto slot = std::make_shared<result_slot<state_mark>>(none, result_taker<state_mark>{});
+    auto result = slot->future();
+    post_from_outside(node_.newest()->doors.keeper,
+                      from_sibling{mark_state{[slot = std::move(slot)](state_mark found) {
+                        slot->answer(std::move(found));
+                      }}});
+    if (result.wait_for(left() / 2) != std::future_status::ready)
+      return tl::unexpected{none};
+    return result.get();
+  }
+
   /// Time after its deadline within which a running node ends a call.
   static constexpr interval grace = std::chrono::milliseconds{300};
 

@@ -73,8 +73,8 @@ struct component_inputs {
   in.core.volatile_log = !start.self.durable;
   in.core.asks_to_lead_alone = !o.recover;
   in.core.machine_freezes = kind.can_freeze;
-  if (!kind.can_freeze)
-    in.monitor.compare_states_every = {};
+  if (!o.directory.empty() && !names_this_build(o.accept_replay))
+    in.monitor.verdict = read_verdict(o.directory, start.self.id);
   in.monitor.types = o.types;
   in.monitor.kind_drafts = [checks = what.checks] { return checks->drafts(); };
   in.monitor.encode_silence = kind.encode_silence;
@@ -141,7 +141,8 @@ start_member_actors(caf::actor_system& system, node_actors& all,
 [[nodiscard]] inline any_actor start_keepers(caf::actor_system& system, node_actors& all,
                                              const std::shared_ptr<node_context>& shared,
                                              const node_options& options, node_start& start,
-                                             const workplaces& threads, hosted_machine what) {
+                                             const workplaces& threads, hosted_machine what,
+                                             const verdict_record& verdict) {
   const bool detached = threads.detaches();
   const auto drafts = start.store ? start.store->drafts() : draft_maker{};
   const view_publisher views{shared->views, options.view_lag};
@@ -150,8 +151,12 @@ start_member_actors(caf::actor_system& system, node_actors& all,
       options.watch_reserve_bytes};
   state.check_before_snapshots(what.checks);
   state.use_clock([&clock = system.clock()] { return clock.now(); });
-  if (!options.directory.empty() && !detail::names_this_build(options.accept_replay))
-    state.compare_replay(shared->sums->read());
+  state.begin_with(verdict);
+  if (!options.directory.empty() && !detail::names_this_build(options.accept_replay)
+      && serves(verdict.verdict)) {
+    auto [marks, mark] = shared->sums->read();
+    state.compare_replay(std::move(marks), shared->accepts_types ? state_mark{} : std::move(mark));
+  }
   auto keeper = join<replica>(
       all, what.spawn_keeper(system,
                              std::make_shared<keeper_task>(keeper_task{
@@ -182,6 +187,8 @@ start_incarnation(caf::actor_system& system, node_inputs options, hosted_machine
   const auto& kind = what.machine->kind();
   random_source random{draw_seed(options.random_seed)};
   set_timing(options, options.timing);
+  if (options.recover && options.recover->is_doubtful && options.log)
+    options.log(log_prefix(options.name) + doubtful_backup);
   auto start = options.recover
                    ? begin_recovered(options, random, system, *what.machine, what.checks)
                    : begin_node(options, random, system, kind.version, kind.service);
@@ -217,7 +224,8 @@ start_incarnation(caf::actor_system& system, node_inputs options, hosted_machine
   shared->calls.allow(options.forwarder.calls.calls_max);
   const auto actors = start_member_actors(system, all, shared, options, inputs, *start, threads,
                                           random, {&kind, what.handlers});
-  const auto keeper = start_keepers(system, all, shared, options, *start, threads, std::move(what));
+  const auto keeper = start_keepers(system, all, shared, options, *start, threads, std::move(what),
+                                    inputs.monitor.verdict);
 
   if (start->network.exchange)
     all.add_exchange(start->network.exchange, actors);

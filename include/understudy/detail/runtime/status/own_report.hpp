@@ -73,6 +73,7 @@ namespace detail {
   report.public_problem = problem_of(detail::public_view(status));
   report.is_only_slow = !report.problem.empty() && detail::main_problem_of(status).empty();
   report.differs = !status.divergences.empty();
+  report.has_stopped = status.measures.replica.failed_entry != log_index{};
   report.named_slots = status.named_slots;
   report.state = seats.compared_state();
   report.keeps_after = status.measures.core.keeps_after;

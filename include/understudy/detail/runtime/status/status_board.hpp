@@ -194,6 +194,8 @@ inline void add_update(node_status& s, const status_notes& notes) {
   for (const auto& one : notes.divergences)
     s.remarks.push_back("it differs from " + name_among(s.members, one.peer) + " in "
                         + entries_of(one));
+  if (s.verdict == state_verdict::disputed)
+    s.remarks.emplace_back(dispute_text);
   if (lacks_record(roster, s))
     s.remarks.push_back("version " + std::to_string(roster.machine_version)
                         + " has no record of its types, until all members run with the same types");
@@ -261,6 +263,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.reconciled = notes.reconciled;
   s.leaving = notes.leaving;
   s.divergences = notes.divergences;
+  s.verdict = core.verdict;
   s.relay = notes.relay;
   s.disk_full = notes.disk_full;
   add_slow_disk(s, notes);

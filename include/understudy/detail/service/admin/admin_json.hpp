@@ -43,6 +43,8 @@ namespace understudy::web {
     row["report"] = {{"role", to_string(report.role)}, {"applied", report.applied.value},
                      {"problem", report.problem},      {"is_only_slow", report.is_only_slow},
                      {"differs", report.differs},      {"why_not_voter", report.why_not_voter}};
+    if (report.has_stopped)
+      row["report"]["has_stopped"] = true;
     if (!report.remarks.empty())
       row["report"]["remarks"] = report.remarks;
     if (report.named_slots > 0)

@@ -44,6 +44,8 @@ public:
 
   /// Founds a new cluster. Fails with `rejected` unless all seeds reply and know no cluster.
   virtual void bootstrap(interval limit, taker<void> then) = 0;
+  /// Lets the replies of this node count, if the members differ and no majority agrees.
+  virtual void trust(interval limit, taker<bool> then) = 0;
   /// Makes the node a listener for good. Fails with `rejected` if the other voters need its vote.
   virtual void give_up_vote(taker<void> then) = 0;
   /// Drains the node, leaves the cluster and ends the program. Can be called more than once.

@@ -90,6 +90,16 @@ inline void bootstrap(const admin_call& call) {
   });
 }
 
+inline void trust(const admin_call& call) {
+  call.node.trust(call.limit, [call](const expected<bool>& done) {
+    call.reply(done.map([&](bool) {
+      return json_answer({{"done", call.row.name},
+                          {"name", call.before.name},
+                          {"index", call.before.applied.value}});
+    }));
+  });
+}
+
 inline void take_snapshot(const admin_call& call) {
   call.node.snapshot(call.limit, call.reply_with([](const admin_call& c, log_index last) {
     return json_answer({{"done", c.row.name}, {"name", c.before.name}, {"index", last.value}});
@@ -99,10 +109,13 @@ inline void take_snapshot(const admin_call& call) {
 /// Sends the result of `make`, which may wait for the disk.
 inline void send_made(const admin_call& call, std::function<expected<understudy::remains>()> make) {
   auto open = [make = std::move(make), knows = protocol_of_caller(call.asked),
+               is_disputed = understudy::detail::awaits_decision(call.before.verdict),
                is_doubtful = call.before.measures.core.snapshot_failures > 0] {
     auto answer = make().and_then(
         [&](understudy::remains&& data) { return remains_answer(std::move(data), knows); });
-    if (answer && is_doubtful)
+    if (answer && is_disputed)
+      answer->headers.emplace_back(warning_header, understudy::detail::doubtful_backup);
+    else if (answer && is_doubtful)
       answer->headers.emplace_back(
           warning_header, "the node cannot write a snapshot, which a restore needs too. Run the "
                           "service with --verify before you rely on this file");
@@ -265,6 +278,13 @@ inline const admin_request rows[]{
      .serve = bootstrap,
      .command = {.help = "start a new cluster or its restore, once all its first nodes run",
                  .sentence = "the new cluster is bootstrapped"}},
+
+    {.method = "POST", .name = "trust",
+     .help = "lets this node's replies count, if members differ and no majority agrees",
+     .serve = trust,
+     .command = {.help = "let the replies of a node count, if no majority agrees",
+                 .at_one_node = true,
+                 .sentence = "the members that differ from this node stop serving"}},
 
     {.method = "POST", .name = "leave",
      .parameters = {{parameter_kind::flag, "force", "--force",

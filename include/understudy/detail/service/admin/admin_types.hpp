@@ -19,7 +19,7 @@ namespace understudy::web {
        "id:string name:string cluster:string machine_version:integer "
        "version_in_use:integer protocol_in_use:integer ready:boolean draining:boolean "
        "why_not_ready:string leaving:string stopped:boolean trouble:Trouble obstacle:Trouble "
-       "divergences:[Divergence] role:string rank:integer why_not_voter:string "
+       "divergences:[Divergence] verdict:string role:string rank:integer why_not_voter:string "
        "leader:string term:integer log:LogIndexes lag:integer catch_up:CatchUp "
        "copies:integer voters:[string] changing:boolean plan:string "
        "plan_settled:boolean zone:string leader_zone:string unmet_wishes:[string] "
@@ -32,7 +32,7 @@ namespace understudy::web {
                  "machine_version:integer match:integer in_contact:boolean replies?:boolean"
                  " durable:boolean report?:MemberReport"},
       {"MemberReport", "role:string applied:integer problem:string why_not_voter:string "
-                       "is_only_slow:boolean differs:boolean "
+                       "is_only_slow:boolean differs:boolean has_stopped?:boolean "
                        "remarks?:[string] slots?:integer keeps_after?:integer "
                        "compared_at?:integer state_digest?:string"},
       {"Trouble", "error:string detail:string", true},

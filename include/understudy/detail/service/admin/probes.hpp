@@ -25,8 +25,12 @@ namespace detail {
 
 } // namespace detail
 
+/// A restart does not change the verdict on a state, and would only cost the member's vote.
 [[nodiscard]] inline http_answer live_answer(const node_status& now) {
-  if (now.trouble.code != errc::none)
+  const bool is_judged = now.trouble.code == errc::machine_stopped
+                         && now.measures.replica.failed_entry == log_index{}
+                         && !understudy::detail::serves(now.verdict);
+  if (now.trouble.code != errc::none && !is_judged)
     return detail::failed_probe("not_ready", now, [](const node_status& in) {
       return std::string{to_string(in.trouble.code)} + ": " + in.trouble.detail;
     });

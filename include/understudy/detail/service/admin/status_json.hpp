@@ -104,6 +104,7 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"obstacle", detail::as_json(s.obstacle)},
       {"disk_full", s.disk_full},
       {"divergences", std::move(divergences)},
+      {"verdict", to_string(s.verdict)},
       {"role", to_string(s.role)},
       {"rank", s.rank},
       {"why_not_voter", s.why_not_voter},

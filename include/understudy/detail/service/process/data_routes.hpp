@@ -278,6 +278,8 @@ private:
       parameters.refuse("the parameter through must be an index of the log");
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
+    if (understudy::detail::awaits_decision(admin_.status().verdict))
+      return reply(error_answer(public_failure(errc::rejected, understudy::detail::dispute_text)));
     log("purge", std::to_string(*through));
     append("purge", understudy::detail::purge_history{{*through}}, limit, reply);
   }

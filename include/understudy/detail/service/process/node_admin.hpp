@@ -49,6 +49,11 @@ public:
     try_bootstrap(now + std::min(limit / 2, seeds_limit), now + limit, then);
   }
 
+  void trust(interval limit, taker<bool> then) override {
+    node_.body().trust([on = loop_.executor(), to = answer_within(limit, std::move(then))](
+                           const expected<bool>& done) { on([to, done] { to(done); }); });
+  }
+
   /// Concurrent requests share one attempt, so that a failure never removes another request's pin.
   void give_up_vote(taker<void> then) override {
     if (leaving_.is_made())

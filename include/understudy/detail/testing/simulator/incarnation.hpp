@@ -5,6 +5,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/core/state_verdict.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
@@ -64,6 +65,7 @@ struct incarnation {
   std::uint64_t starts = 0;           ///< number of its processes
   instant entered = {};               ///< the time of its newest event `entered`
   std::vector<digest_sum> marks = {}; ///< if set, each process compares its replay with them
+  understudy::detail::verdict_record verdict = {}; ///< of its last process
 
   bool retired = false;         ///< the id is no longer used
   bool refused = false;         ///< members have refused the disk as a copy

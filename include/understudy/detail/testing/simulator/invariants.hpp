@@ -37,6 +37,8 @@ namespace understudy::testing {
 /// Watches all nodes of a run.
 class invariants {
 public:
+  bool allows_differences = false; ///< as in `simulation_options`
+
   /// Checks a node after an event in which it sent `sent`. Throws `invariant_violated`.
   void check(const observation& o, std::span<const letter> sent = {}) {
     auto& n = nodes_[o.id];
@@ -142,7 +144,7 @@ private:
         home.past.applied(o.id, o.applied, *o.applied_digest);
     }
     if (o.image && o.image->key() != n.before.image)
-      check_image(o, n.before.image.at.index, home.past);
+      check_image(o, n.before.image.at.index, home.past, allows_differences);
     note_newest(n, home.past);
   }
 

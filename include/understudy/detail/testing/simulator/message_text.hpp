@@ -157,8 +157,8 @@ inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "enter_again",      "compare_digests",   "digests_compared",    "entries_stored",
     "read_stored",      "stored_read",       "store_chunk",         "drop_chunks",
     "chunk_stored",     "discard_later",     "relay_chosen",        "keep_fresh",
-    "stop_announced",   "entries_awaited",   "distrust_state",      "digest_state",
-    "state_digested"};
+    "stop_announced",   "entries_awaited",   "state_judged",        "digest_state",
+    "state_digested",   "mark_state"};
 
 } // namespace detail
 

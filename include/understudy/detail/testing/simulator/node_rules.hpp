@@ -112,14 +112,15 @@ inline void check_order(const node_state& before, const observation& o) {
 
 /// I4, I5, I6 and I13: a snapshot has the committed state and configuration of its index, and is
 /// newer than the previous snapshot.
-inline void check_image(const observation& o, log_index before, history& past) {
+inline void check_image(const observation& o, log_index before, history& past, bool may_differ) {
   const auto& image = *o.image;
   if (image.at.index <= before)
     throw invariant_violated{"I13", o.id, "a snapshot replaces a newer one"};
   if (image.at.index > past.committed_through()
       || past.committed(image.at.index).term != image.at.term)
     throw invariant_violated{"I5", o.id, "a snapshot covers uncommitted entries"};
-  past.applied(o.id, image.at.index, image.digest);
+  if (!may_differ)
+    past.applied(o.id, image.at.index, image.digest);
   const auto* members = past.configuration_at(image.at.index);
   if (!members || members->index != image.members.index || !image.members.content
       || *members->content != *image.members.content)

@@ -52,6 +52,7 @@ public:
       : base{options.links, seed, options.events_kept}, options_{std::move(options)},
         make_machine_{std::move(make_machine)}, seed_{seed},
         random_{random_stream{seed}.fork("simulation")} {
+    rules_.allows_differences = options_.allows_differences;
     if (const auto wrong = complaints(options_.parts); !wrong.empty())
       throw run_failed{"part", "parts: " + wrong.front()};
   }
@@ -186,6 +187,11 @@ public:
     ++counters_.returns;
     rules_.returned(node);
     return launch(own, std::move(how));
+  }
+
+  /// Passes an operator's decision to a node: see `monitor::trust`.
+  expected<void> trust(member_id node) {
+    return party_of(node).as<node_host>()->get<monitor>().trust();
   }
 
   /// Passes an operator's request to a node that waits for it: see `monitor::bootstrap`.
@@ -493,6 +499,12 @@ private:
 
   /// `noticed` is the probability that each other node is notified.
   void end_process(member_id node, double noticed) {
+    if (auto* host = party_of(node).template as<node_host>(); host && options_.allows_differences) {
+      auto& own = lives_.at(node);
+      own.verdict = host->template get<monitor>().verdict();
+      if (const auto* sums = host->template get<replica>().sums())
+        sums->copy_marks(own.marks);
+    }
     guarded([&] { base::kill(party_of(node), noticed); });
     notes_.ended(node);
     calls_.lose(node);
@@ -577,6 +589,7 @@ private:
       auto host = make_node(std::move(options), own, own.plan(std::move(how), before),
                             std::move(machine), random_);
       host.get<replica>().use_clock(query_clock(id));
+      host.get<replica>().begin_with(own.verdict);
       if (!own.marks.empty())
         host.get<replica>().compare_replay(own.marks);
       base::add(id, name_of(id), std::move(host), draw_pace(options_, random_),

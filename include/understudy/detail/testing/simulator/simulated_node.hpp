@@ -70,6 +70,7 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
   membership.types = wire::detail::types_of(*machine, false);
   if (!membership.compares_digests)
     membership.compare_states_every = {};
+  membership.verdict = own.verdict;
   membership.found = how.found;
   membership.expect = how.expect;
   membership.restore = std::move(how.restore);

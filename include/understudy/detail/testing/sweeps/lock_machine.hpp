@@ -49,10 +49,12 @@ struct lock_table : tally {
 
   [[nodiscard]] reading query(const read_clock&, read_at at) const { return {at.index, at.stamp}; }
 
-  /// A ballast that begins with `e` makes it change the counter before a refusal.
+  /// A ballast that begins with `e` makes it change the counter before a refusal. With `o` it
+  /// changes a counter that no caller reads, so that an older protocol may keep the change.
   std::uint64_t apply(const bump& c, applied_at at) {
-    if (c.ballast.starts_with('e') && c.ballast.ends_with('r') && query(count{c.who}) % 2 == 1)
-      counts[c.who] += 2;
+    if (c.ballast.ends_with('r') && query(count{c.who}) % 2 == 1
+        && (c.ballast.starts_with('e') || c.ballast.starts_with('o')))
+      counts[c.ballast.starts_with('e') ? c.who : ~c.who] += 2;
     return reported(at, made_change::kind::bump, tally::apply(c));
   }
 

@@ -240,10 +240,11 @@ private:
   void bump(caller& c, member_id at) {
     const auto floor = c.ledger.asked_to_bump();
     tally::bump what{c.who, std::string(random_.below(plan_.ballast_max + 1), 'b')};
-    if (what.ballast.size() % 4 == 3)
+    if (what.ballast.size() % 4 == 3) {
+      what.ballast.front()
+          = plan_.faults[fault::update] == 0 && plan_.old_protocol == 0 ? 'e' : 'o';
       what.ballast.back() = 'r';
-    if (what.ballast.size() % 4 == 3 && plan_.faults[fault::update] == 0 && plan_.old_protocol == 0)
-      what.ballast.front() = 'e'; // an older protocol would keep the change
+    }
     const bool mixes = plan_.mixes && !c.persists;
     if (mixes && random_.chance(0.03))
       what.ballast = detail::oversized_ballast(random_);

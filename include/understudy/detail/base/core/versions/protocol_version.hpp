@@ -67,6 +67,8 @@ inline constexpr std::uint32_t proofs_since = 12;
 inline constexpr std::uint32_t reasons_since = 13;
 /// The first version in which the changes of a refused command are taken back.
 inline constexpr std::uint32_t undone_refusals_since = 13;
+/// The first version in which a difference of the states alone stops a member or a replay.
+inline constexpr std::uint32_t state_verdicts_since = 13;
 } // namespace detail
 
 /// Returns the version that a cluster uses if its members know `known`. Versions 2 to 5 have the

@@ -16,7 +16,8 @@
 /// The leader also replaces a voter that runs but does no work. Its state machine has stopped, or
 /// it stores no entries because its disk hangs (D14) or the leader's messages are lost. The
 /// successor must have been ready for `evict_after_ms`. If one fault stops all voters, no successor
-/// is ready and all of them stay.
+/// is ready and all of them stay. A wrong member stays as a listener, so that the operator can save
+/// its data. A doubted member may be right, and keeps its seat.
 ///
 /// A member that still sends messages through a voter is not evicted, because its callers depend on
 /// it. If it votes, its successor takes the seat, and the member stays as a listener. It keeps the
@@ -84,11 +85,16 @@ public:
       for (const auto& m : s.roster().members)
         if (const auto found
             = m.status == standing::present ? (this->*judge)(m, s) : std::nullopt) {
-          if (judge == &evictor::why_gone || !is_only_relayed(m.id, s))
+          const bool is_wrong
+              = judge == &evictor::why_unfit && verdict_on(m.id, s) == state_verdict::wrong;
+          if (judge == &evictor::why_gone || !(is_wrong || is_only_relayed(m.id, s)))
             return evict(m.id, *found, giver, s);
           if (const auto next = has_vote(s.roster(), m.id) ? ready_successor(m, s) : member_id{};
               next && keeps_survival(s.roster(), m.id, next))
-            return unseat({m.id, next, "reaches the leader only through another member"}, s);
+            return unseat({m.id, next,
+                           is_wrong ? "differs from the majority"
+                                    : "reaches the leader only through another member"},
+                          s);
         }
     if (const auto& swap = absences_.due())
       unseat(*swap, s);
@@ -154,6 +160,11 @@ private:
 
   [[nodiscard]] static bool is_only_relayed(member_id id, const monitor_context& s) {
     return s.signs.was_relayed(id, s.now - evict_after(s)) && !detail::is_in_contact(s.view, id);
+  }
+
+  [[nodiscard]] static state_verdict verdict_on(member_id id, const monitor_context& s) {
+    const auto* peer = detail::peer_of(s.view, id);
+    return id == s.self ? s.view.verdict : peer ? peer->verdict : state_verdict::right;
   }
 
   [[nodiscard]] bool passed_over(member_id id, const monitor_context& s) const {
@@ -315,7 +326,8 @@ private:
 
   /// Returns the defect of a voter that still sends messages.
   [[nodiscard]] defect defect_of(const member& who, const monitor_context& s) const {
-    if (who.stopping || !has_vote(*s.view.newest.content, who.id))
+    if (who.stopping || !has_vote(*s.view.newest.content, who.id)
+        || verdict_on(who.id, s) == state_verdict::doubted)
       return defect::none;
     if (who.id == s.self)
       return s.view.unfit ? defect::machine : defect::none;
