@@ -372,8 +372,13 @@ struct digests_compared {
   log_index copied_at = {};                  ///< of this node
 };
 
-/// The monitor's new verdict on this node's state, for the replica and the raft core.
+/// The monitor's new verdict on this node's state.
 struct state_judged {
+  detail::verdict_record record = {};
+};
+
+/// The replica acts on that verdict. Only then does the raft core follow it, and report it.
+struct verdict_taken {
   detail::verdict_record record = {};
 };
 
@@ -640,7 +645,7 @@ struct notice_types
                 peer_connected, enter_again, compare_digests, digests_compared, entries_stored,
                 read_stored, stored_read, store_chunk, drop_chunks, chunk_stored, discard_later,
                 relay_chosen, keep_fresh, stop_announced, entries_awaited, state_judged,
-                digest_state, state_digested, mark_state> {};
+                digest_state, state_digested, mark_state, verdict_taken> {};
 
 /// Any notice between the components of a node.
 using sibling_message = flat_variant<notice_types>;

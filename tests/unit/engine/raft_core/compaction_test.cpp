@@ -159,7 +159,7 @@ TEST_CASE("a short log is left alone, and so is one that nothing was applied of"
   idle.state.applied = {0};
   CHECK_FALSE(idle.asks());
   bench broken{often()};
-  broken.state.machine_failed = true;
+  broken.state.stops_applying = true;
   CHECK_FALSE(broken.asks());
 }
 
@@ -341,7 +341,7 @@ TEST_CASE("a machine that has broken writes no snapshots, and says so") {
   b.rule.order({7});
   CHECK(b.asks());
   b.rule.order({8});
-  b.state.machine_failed = true;
+  b.state.stops_applying = true;
   CHECK(b.step() == 0);
   REQUIRE(b.answers.size() == 2);
   for (const auto& a : b.answers)

@@ -250,6 +250,7 @@ public:
 
   void on(state_judged& m, instant, outbox& out) {
     judged_ = m.record;
+    out.tell(verdict_taken{judged_});
     if (!detail::serves(judged_.verdict))
       return withhold(reason_of(judged_), out);
     if (!(failed_ && failed_->is_wrong) && std::exchange(withheld_, std::nullopt))

@@ -48,7 +48,7 @@ public:
                   found_cluster, entered_cluster, track_members, change_roster, change_voters,
                   transfer_leadership, propose, read_request, peer_lost, order_snapshot, lead_alone,
                   found_together, entries_stored, stored_read, chunk_stored, not_written,
-                  entries_awaited, state_judged>;
+                  entries_awaited, verdict_taken>;
 
   /// `seed` determines only the jitter of timeouts. `found` is the stored state of a previous
   /// incarnation of `self`, and must have no gaps.
@@ -258,7 +258,7 @@ public:
     wake(now, out);
   }
 
-  void on(state_judged& m, instant now, outbox& out) {
+  void on(verdict_taken& m, instant now, outbox& out) {
     state_.take_verdict(m.record, out);
     if (started_)
       wake(now, out);

@@ -46,7 +46,7 @@ UNDERSTUDY_MESSAGES_FROM(
     understudy::chunk_stored, understudy::discard_later, understudy::relay_chosen,
     understudy::keep_fresh, understudy::stop_announced, understudy::entries_awaited,
     understudy::state_judged, understudy::digest_state, understudy::state_digested,
-    understudy::mark_state)
+    understudy::mark_state, understudy::verdict_taken)
 
 // The macro needs the name of each type. So these templates declare the rows of `message_table`.
 #if UNDERSTUDY_CAF_1

@@ -263,7 +263,16 @@ private:
     ask_mailboxes("raise_version", {{"version", version}}, asked, reply);
   }
 
+  /// A dispute needs the log, so both steps of a purge wait for its end.
+  [[nodiscard]] expected<void> check_no_dispute() const {
+    if (understudy::detail::awaits_decision(admin_.status().verdict))
+      return fail_publicly(errc::rejected, understudy::detail::dispute_text);
+    return {};
+  }
+
   void drop_replies(const http_request& asked, const http_reply& reply) {
+    if (const auto good = check_no_dispute(); !good)
+      return reply(error_answer(good.error()));
     ask_mailboxes("drop_replies",
                   {{"from", value_of(asked, "from").value_or("0")},
                    {"answers_through", value_of(asked, "answers_through").value_or("0")}},
@@ -278,8 +287,8 @@ private:
       parameters.refuse("the parameter through must be an index of the log");
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
-    if (understudy::detail::awaits_decision(admin_.status().verdict))
-      return reply(error_answer(public_failure(errc::rejected, understudy::detail::dispute_text)));
+    if (const auto good = check_no_dispute(); !good)
+      return reply(error_answer(good.error()));
     log("purge", std::to_string(*through));
     append("purge", understudy::detail::purge_history{{*through}}, limit, reply);
   }

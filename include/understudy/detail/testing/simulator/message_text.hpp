@@ -158,7 +158,7 @@ inline constexpr std::array<std::string_view, notice_types::size> notice_names{
     "read_stored",      "stored_read",       "store_chunk",         "drop_chunks",
     "chunk_stored",     "discard_later",     "relay_chosen",        "keep_fresh",
     "stop_announced",   "entries_awaited",   "state_judged",        "digest_state",
-    "state_digested",   "mark_state"};
+    "state_digested",   "mark_state",        "verdict_taken"};
 
 } // namespace detail
 

@@ -54,7 +54,7 @@ struct lock_table : tally {
   std::uint64_t apply(const bump& c, applied_at at) {
     if (c.ballast.ends_with('r') && query(count{c.who}) % 2 == 1
         && (c.ballast.starts_with('e') || c.ballast.starts_with('o')))
-      counts[c.ballast.starts_with('e') ? c.who : ~c.who] += 2;
+      counts[c.ballast.starts_with('e') ? c.who : noted_versions - 4] += 2;
     return reported(at, made_change::kind::bump, tally::apply(c));
   }
 
