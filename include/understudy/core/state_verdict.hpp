@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// What a member knows about its own state, and what that forbids.
+/// Defines the verdicts on a member's state, and the actions that each verdict forbids.
 
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/ids.hpp>
@@ -45,7 +45,7 @@ inline constexpr const char* dispute_text
     = "members have given different replies, and no majority agrees yet. Start the absent voters, "
       "or run nodectl trust at the right member";
 
-/// What a member reports about itself beside its digests.
+/// The sender's own status in a `digest_report`, which decides whether its digests count.
 struct witness {
   state_verdict verdict = {};
   bool is_trusted = false;  ///< the operator has picked its side
