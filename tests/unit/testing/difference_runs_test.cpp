@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 
-// Plants one difference in a random member, among kills, absences, purges and joins.
+// Plants one difference in a random member, among kills, absences, purges, joins and restores.
 
+#include <understudy/detail/engine/membership_monitor/founding/recovery_plan.hpp>
+#include <understudy/detail/runtime/recovery/core_remains.hpp>
+#include <understudy/detail/runtime/recovery/refounding.hpp>
 #include <understudy/detail/testing/simulator/typed_cluster.hpp>
 #include <understudy/detail/testing/simulator/workload.hpp>
 
@@ -50,14 +53,16 @@ struct flawed : tally {
 
 class difference_run {
 public:
-  explicit difference_run(std::uint64_t seed) : random_{seed}, run_{options(), seed} {
+  difference_run(std::uint64_t seed, bool plants) : random_{seed}, run_{options(), seed} {
     const auto count = voters_ + random_.below(2);
-    run_.prepare = [this, place = random_.below(count)](member_id node, flawed& first) {
-      if (!flawed_ && all_.size() == place)
+    run_.prepare = [this, plants, place = random_.below(count)](member_id node, flawed& first) {
+      if (plants && !flawed_ && all_.size() == place)
         flawed_ = node;
       first.has_bug = node == flawed_;
       first.is_silent = is_silent_;
     };
+    if (seed % 5 == 0)
+      begin_from_backup();
     while (all_.size() < count) {
       join();
       run_.run_for(300ms);
@@ -77,10 +82,13 @@ public:
       if (!run_.runs(id))
         restart(id);
     write_for(1s);
-    if (settles())
+    const bool is_settled = settles();
+    for (const auto id : all_)
+      check_backup(id);
+    if (is_settled)
       return std::ranges::any_of(all_, is_damaged()) ? "decided" : "no damage";
     // Only a member that needs a snapshot can leave the members without a majority.
-    require(!copiers_.empty(), "the members do not decide");
+    require(flawed_ && !copiers_.empty(), "the members do not decide");
     if (is_silent_)
       return "only reported";
     const auto right = std::ranges::find_if(all_, [&](member_id id) {
@@ -118,8 +126,55 @@ private:
     all_.push_back(all_.empty() ? run_.found(name) : run_.enter(name));
   }
 
+  /// Returns the founder of a new cluster, and its first state. Its build has no bug.
+  [[nodiscard]] std::pair<member, expected<recovered_state>> restore(const remains& backup) const {
+    random_source ids{backup.last().index.value};
+    member founder{.id = {}, .name = "n0", .address = "n0", .durable = true};
+    run_.choose_build(founder, backup.kept);
+    const auto plan = plan_recovery(founder, backup.node, backup.kept, ids);
+    return {plan.founder, refound(backup, plan.founder, plan.cluster, make_port(flawed{}),
+                                  std::chrono::sys_days{std::chrono::year{2027} / 1 / 1})};
+  }
+
+  void begin_from_backup() {
+    typed_cluster<flawed> old{{}, 1};
+    const auto only = old.found("old");
+    old.submit(only, tally::bump{1});
+    old.run_for(2s);
+    const auto [founder, first]
+        = restore(remains_of(old.part<raft_core>(only), only).read().value());
+    all_.push_back(run_.refound(founder, first.value()));
+    run_.run_for(300ms);
+  }
+
+  /// Takes a backup as a node does. It must restore unless it is from a wrong state. That state may
+  /// be restored without a warning only before its report.
+  void check_backup(member_id at) {
+    const auto& core = run_.part<raft_core>(at);
+    if (core.state().is_unfit() || core.log().last().index != run_.part<replica>(at).applied())
+      return;
+    auto backup = remains_of(core, at).read().value();
+    if (backup.is_doubtful || !backup.members().content)
+      return;
+    run_.part<replica>(at).sums()->copy_marks(backup.marks);
+    const auto first = restore(backup).second;
+    require(first || damaged_.contains(at), "the backup of a right member is refused");
+    if (!first)
+      return;
+    replica restored{make_port(flawed{})};
+    restore_snapshot order{first->base};
+    outbox unused;
+    restored.on(order, {}, unused);
+    require(!machine_in<flawed>(restored.machine()).counts.contains(damage_key)
+                || run_.now() < unreported_at_ + 500ms,
+            "a reported state has reached an unmarked backup");
+  }
+
   /// A node that was not yet a member returns under a new id.
-  void restart(member_id& id) { id = run_.restart(id); }
+  void restart(member_id& id) {
+    id = run_.restart(id);
+    installs_.erase(id);
+  }
 
   [[nodiscard]] member_id any_running() {
     const auto running = run_.nodes();
@@ -138,6 +193,7 @@ private:
     else if (2 * (all_.size() - run_.nodes().size() + 1) < voters_)
       run_.crash(id);
     write_for(random_.between(0ms, random_.chance(0.2) ? 14s : 1500ms));
+    check_backup(any_running());
   }
 
   void write_for(interval time) {
@@ -162,6 +218,7 @@ private:
     bool is_reported = !damaged_.empty();
     for (const auto id : run_.nodes()) {
       require(!run_.part<replica>(id).stopped(), "a state machine has stopped");
+      require(flawed_ || verdict_of(id) == state_verdict::right, "equal members differ");
       const auto& core = run_.part<raft_core>(id);
       const auto installs = core.state().counts.installs;
       if (std::exchange(installs_[id], installs) < installs
@@ -225,7 +282,8 @@ private:
   instant unreported_at_;
 };
 
-TEST_CASE("a planted difference ends with its member as wrong, and goes nowhere after its report") {
+/// Returns the share of the seeds that end with `wanted`.
+double share_of(const std::string& wanted, bool plants) {
   const auto first = test_support::number_from("UNDERSTUDY_SEED", 1);
   const auto seeds
       = test_support::number_from("UNDERSTUDY_DIFFERENCE_SEEDS", test_support::walks(40));
@@ -233,14 +291,22 @@ TEST_CASE("a planted difference ends with its member as wrong, and goes nowhere 
   for (auto seed = first; seed < first + seeds; ++seed) {
     CAPTURE(seed);
     try {
-      ++outcomes[difference_run{seed}.play()];
+      ++outcomes[difference_run{seed, plants}.play()];
     } catch (const std::exception& broken) {
       FAIL_CHECK(std::string{broken.what()});
     }
   }
   for (const auto& [outcome, times] : outcomes)
     MESSAGE(times, " runs: ", outcome);
-  CHECK(outcomes["decided"] >= seeds * 3 / 4);
+  return static_cast<double>(outcomes[wanted]) / static_cast<double>(seeds);
+}
+
+TEST_CASE("a planted difference ends with its member as wrong, and goes nowhere after its report") {
+  CHECK(share_of("decided", true) >= 0.75);
+}
+
+TEST_CASE("without a planted difference, no member is ever doubted") {
+  CHECK(share_of("no damage", false) == 1);
 }
 
 } // namespace difference_runs_test

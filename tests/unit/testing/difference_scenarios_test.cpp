@@ -27,11 +27,11 @@ constexpr std::uint64_t skewed_key = 9;
 /// The node at each position of `skews` begins with that count. The first node leads.
 struct cluster : test_support::scripted_cluster {
   cluster(const std::vector<std::uint64_t>& skews, std::uint32_t voters, std::uint64_t seed,
-          interval compares_every = {}, std::int64_t evict_after_ms = 600'000)
+          interval compares_every = {}, std::int64_t evict_after_ms = 600'000,
+          core_options core = {})
       : scripted_cluster{0,
-                         {.rules = {.max_voters = voters,
-
-                                    .evict_after_ms = evict_after_ms},
+                         {.rules = {.max_voters = voters, .evict_after_ms = evict_after_ms},
+                          .core = core,
                           .membership = {.compare_states_every = compares_every},
                           .durable = 1,
                           .allows_differences = true},
@@ -156,6 +156,35 @@ TEST_CASE("members in a dispute keep their logs, and nobody replaces the doubted
   CHECK(x.voters(x.all[0]) == std::vector{x.all[0], x.all[1], x.all[2]});
   for (const auto id : x.all)
     CHECK(x.run.part<raft_core>(id).state().covered() == log_index{});
+}
+
+TEST_CASE("a dispute refuses writes once its log is full, until the operator decides") {
+  cluster x{{1, 2, 3}, 3, 4, {}, 600'000, {.snapshot_after_bytes = 4'000, .log_bytes_max = 20'000}};
+  x.bump(x.all[0], skewed_key);
+  x.run.run_for(5s);
+  const auto write = [&] {
+    const auto call = x.run.submit(x.all[0], tally::bump{1, std::string(500, '.')});
+    x.wait([&] { return x.run.answer(call); });
+    return x.run.result<tally::bump>(call);
+  };
+  for (int left = 100; left > 0 && write(); --left)
+    x.run.run_for(200ms);
+  const auto refused = write();
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().code == errc::storage_full);
+  REQUIRE(x.run.trust(x.all[0]));
+  x.run.run_for(60s);
+  CHECK(write());
+}
+
+TEST_CASE("a wrong member bounds its log with the snapshots of other members") {
+  cluster x{{0, 0, 1}, 3, 4, {}, 600'000, {.snapshot_after_bytes = 4'000, .retain_entries = 0}};
+  x.bump(x.all[0], skewed_key);
+  x.run.run_for(5s);
+  REQUIRE(x.verdict_of(2) == state_verdict::wrong);
+  const auto wrong_since = x.run.part<replica>(x.all[2]).applied();
+  x.write_for(120s);
+  CHECK(x.run.part<raft_core>(x.all[2]).state().covered() > wrong_since);
 }
 
 TEST_CASE("a verdict outlasts a restart, and ends with the previous build") {

@@ -52,11 +52,13 @@ struct directory {
       if (from == snapshot)
         sums.mark_snapshot();
     }
+    sums.is_doubted = is_doubted;
     sums.copy_marks(marks);
     return all;
   }
 
   std::vector<digest_sum> marks;
+  bool is_doubted = false;
   std::function<void()> in_apply = [] {};
 };
 
@@ -67,6 +69,15 @@ TEST_CASE_FIXTURE(directory, "each replay with another reply is found, and a rol
   CHECK(run(2, {3, 0, 5}) == found{{{}, {3}, {4}}});
   CHECK(run(2, {3, 0, 5}) == found{{{}, {3}, {4}}});
   CHECK(run(2, {3, 4, 5}).empty());
+}
+
+TEST_CASE_FIXTURE(directory, "a doubted member compares no replay, and its snapshot is no copy") {
+  is_doubted = true;
+  run(0, {1, 2, 3, 4}, 2);
+  CHECK(run(2, {0, 0}).empty());
+  detail::reply_sums next{marks};
+  next.continue_at({2});
+  CHECK(next.copied_at() == log_index{});
 }
 
 TEST_CASE_FIXTURE(directory, "a snapshot without a mark gives no false report") {

@@ -85,6 +85,7 @@ public:
   void compare_replay(std::vector<digest_sum> marks, detail::state_mark state = {}) {
     sums_ = detail::reply_sums{std::move(marks)};
     sums_.state = std::move(state);
+    sums_.is_doubted = !detail::serves(judged_.verdict);
   }
 
   /// Takes the verdict of the node's previous run, so that no query precedes the monitor's notice.
@@ -94,11 +95,9 @@ public:
     on(notice, {}, unused);
   }
 
-  /// Returns null if the next run needs the marks from before the stop. A member that differs has
-  /// no marks, because they would stop a build that replays the log correctly.
+  /// Returns null if the next run needs the marks from before the stop.
   [[nodiscard]] const detail::reply_sums* sums() const {
-    static const detail::reply_sums none;
-    return !detail::serves(judged_.verdict) ? &none : failed_ ? nullptr : &sums_;
+    return failed_ && !sums_.is_doubted ? nullptr : &sums_;
   }
 
   /// Returns the mark of the present state, if it needs and can have one. Takes the time of a
@@ -250,8 +249,9 @@ public:
 
   void on(state_judged& m, instant, outbox& out) {
     judged_ = m.record;
+    sums_.is_doubted = !detail::serves(judged_.verdict);
     out.tell(verdict_taken{judged_});
-    if (!detail::serves(judged_.verdict))
+    if (sums_.is_doubted)
       return withhold(reason_of(judged_), out);
     if (!(failed_ && failed_->is_wrong) && std::exchange(withheld_, std::nullopt))
       tell_gap();

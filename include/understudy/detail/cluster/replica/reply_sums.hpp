@@ -31,6 +31,9 @@ public:
   static constexpr std::size_t marks_max = 64;
 
   state_mark state; ///< the newest one, of this run or of an earlier one
+  /// The node's state is doubted or wrong. The next run then gets nothing to compare, because that
+  /// would stop a build that replays the log correctly.
+  bool is_doubted = false;
 
   /// `earlier` is the last result of `copy_marks` in the previous run.
   explicit reply_sums(std::vector<digest_sum> earlier = {}) : marks_{std::move(earlier)} {
@@ -92,6 +95,7 @@ public:
                                      - marks_.begin());
     has_base_ = next_ > 0 && marks_[next_ - 1].index == index;
     last_ = has_base_ ? marks_[next_ - 1] : digest_sum{index, 0};
+    snapshot_ = last_;
     offsets_ = {};
   }
 
@@ -105,15 +109,22 @@ public:
   [[nodiscard]] log_index copied_at() const { return marks_.front().index; }
 
   void mark_snapshot() {
-    if (add_last(marks_))
+    snapshot_ = last_;
+    if (add_mark(last_, marks_))
       next_ = marks_.size();
   }
 
   /// Gives `to` the marks for the next run.
   void copy_marks(std::vector<digest_sum>& to) const {
-    to = marks_;
-    add_last(to);
+    if (is_doubted) // the second mark shows that the snapshot is not a copy
+      to = {marks_.front()};
+    else
+      to = marks_;
+    add_mark(is_doubted ? snapshot_ : last_, to);
   }
+
+  /// Returns the mark of the state for the next run.
+  [[nodiscard]] state_mark copy_state() const { return is_doubted ? state_mark{} : state; }
 
 private:
   /// The previous run may have chosen other digests for the same results, because its build encodes
@@ -128,10 +139,10 @@ private:
     return random_source{last_.index.value + digest}.next();
   }
 
-  bool add_last(std::vector<digest_sum>& to) const {
-    if (last_.index <= to.back().index)
+  static bool add_mark(digest_sum mark, std::vector<digest_sum>& to) {
+    if (mark.index <= to.back().index)
       return false;
-    to.push_back(last_);
+    to.push_back(mark);
     if (to.size() > marks_max)
       to.erase(to.begin() + 1);
     return true;
@@ -141,6 +152,7 @@ private:
   std::size_t next_ = 0;          ///< the position of the first mark after `last_`
   bool has_base_ = true;          ///< `last_` continues the sum of the mark before `next_`
   digest_sum last_;
+  digest_sum snapshot_; ///< the sum at the newest snapshot
   sum_offsets offsets_;
   std::uint64_t unordered_ = 0;
   std::uint64_t kept_ = 0;

@@ -455,7 +455,7 @@ private:
             .leads = leads(),
             .campaigning = campaigning_now(),
             .term_committed = leader && leader->term_committed(state_),
-            .unfit = state_.machine_failed,
+            .unfit = state_.is_unfit(),
             .committed = state_.committed().index,
             .newest = state_.newest().index,
             .copies = copies_,

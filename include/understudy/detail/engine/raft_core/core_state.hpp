@@ -82,10 +82,9 @@ public:
   log_position refused_with;             ///< the log's end at the last `newer_log` refusal
   term_number led;                       ///< the term in which this node led last
   bool half_installed = false;           ///< a snapshot has arrived in part
-  bool machine_failed = false;           ///< this node cannot apply or serve, so it should not lead
   bool stops_applying = false;
   detail::verdict_record judged;
-  failure why_stopped;        ///< the reason for `machine_failed`
+  failure why_stopped;        ///< the reason for `is_unfit`
   bool is_wrong = false;      ///< see `machine_failed::is_wrong`
   bool removed = false;       ///< a committed configuration has removed this node permanently
   bool may_lead_alone = true; ///< this node may campaign as the only voter
@@ -154,13 +153,17 @@ public:
   }
 
   void take_verdict(const detail::verdict_record& own, outbox& out) {
-    if (std::exchange(judged, own).verdict == own.verdict || stops_applying)
+    const auto before = std::exchange(judged, own).verdict;
+    if (before == own.verdict || stops_applying)
       return;
     if (!detail::serves(own.verdict))
       stop_serving(own.last, detail::reason_of(own), out);
-    else if (std::exchange(machine_failed, false))
+    else if (!detail::serves(before))
       out.tell(node_event{.what = node_event::kind::machine_resumed, .who = self});
   }
+
+  /// Returns true if this node cannot apply or serve, so it should not lead.
+  [[nodiscard]] bool is_unfit() const { return stops_applying || !detail::serves(judged.verdict); }
 
   /// Returns true if the snapshot may have a difference from the right members.
   [[nodiscard]] bool withholds_snapshot() const {
@@ -230,7 +233,7 @@ public:
   /// disk space, and must not be receiving a snapshot.
   [[nodiscard]] bool is_understudy() const {
     const auto& ranks = committed();
-    return lost_leader && ranks.content && !half_installed && !machine_failed && !durable.is_full()
+    return lost_leader && ranks.content && !half_installed && !is_unfit() && !durable.is_full()
            && understudy_of(*ranks.content, *newest().content, lost_leader) == self;
   }
 
@@ -422,7 +425,6 @@ public:
 
 private:
   void stop_serving(log_index at, const std::string& why, outbox& out) {
-    machine_failed = true;
     why_stopped = {.code = errc::machine_stopped,
                    .detail = "the state machine stopped " + why,
                    .leader = self,

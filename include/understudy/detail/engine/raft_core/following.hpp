@@ -50,7 +50,7 @@ public:
                         .stream = m.stream,
                         .attempt = m.attempt,
                         .read_round = m.read_round,
-                        .unfit = state.machine_failed};
+                        .unfit = state.is_unfit()};
     if (!state.agrees_at(m.previous)) {
       answer.hint = state.log.agreement_at_most(m.previous.index.previous(), m.previous.term);
       return out.send(from, answer);
@@ -254,7 +254,7 @@ private:
     const auto position = in_force
                               ? campaign_position(*in_force, state.self, state.lost_leader, first)
                               : std::nullopt;
-    if (!position || state.machine_failed || state.durable.is_full())
+    if (!position || state.is_unfit() || state.durable.is_full())
       return fallback(state);
     return state.random.jittered(state.options.campaign_step
                                  * static_cast<std::int64_t>(*position));

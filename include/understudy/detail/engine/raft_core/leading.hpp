@@ -55,7 +55,7 @@ public:
     if (transfer_.active())
       return transfer_.keep(std::move(m));
     proposed taken{.batch = m.batch, .first = state.log.last().index.next()};
-    if (state.machine_failed) {
+    if (state.is_unfit()) {
       taken.why = why_halted(state, now);
       return out.tell(std::move(taken));
     }
@@ -329,9 +329,8 @@ private:
   /// Returns when to append the `no_op` that the state machine needs. Only one is under way at a
   /// time, because it changes the deadlines.
   [[nodiscard]] instant next_tick(const core_state& state) const {
-    if (!state.tick_at || state.applied < std::max(first_index_, tick_index_)
-        || state.machine_failed || transfer_.active()
-        || !replication_.can_store(state, log_space::reserve))
+    if (!state.tick_at || state.applied < std::max(first_index_, tick_index_) || state.is_unfit()
+        || transfer_.active() || !replication_.can_store(state, log_space::reserve))
       return instant::max();
     return std::max(founded_at_ + state.tick_at->since_founding, ticked_at_ + tick_pause);
   }
@@ -511,7 +510,7 @@ private:
   [[nodiscard]] bool should_pass_on(const core_state& state, instant now) const {
     if (transfer_.active())
       return false;
-    return state.machine_failed || is_stopgap_
+    return state.is_unfit() || is_stopgap_
            || (state.disk_stalls(now) && quorum_of(*state.newest().content, [&](member_id id) {
                  return id != state.self && answers(id, state, now) && is_faster(id, state);
                }));
@@ -529,7 +528,7 @@ private:
   void pass_on(core_state& state, instant now) {
     const auto next = std::ranges::find_if(replication_.peers(), [&](const auto& p) {
       return p.first > offered_to_ && can_succeed(p.first, state, now)
-             && (state.machine_failed || is_stopgap_ || is_faster(p.first, state))
+             && (state.is_unfit() || is_stopgap_ || is_faster(p.first, state))
              && !(is_stopgap_ && (p.second.loading || p.second.mode() != flow::replicate));
     });
     offered_to_ = next == replication_.peers().end() ? member_id{} : next->first;

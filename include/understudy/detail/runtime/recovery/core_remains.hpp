@@ -58,13 +58,15 @@ struct unread_remains {
   auto older = log.stored().between(covered, base);
   if (!older.empty())
     older.back().last = base; // the tail has the rest of the run
-  return {.known = {.node = self,
-                    .runs = true,
-                    .kept = {core.vote(), core.image()},
-                    .committed = std::max(core.commit(), core.heard_commit()),
-                    .stored = std::move(older)},
-          .configured = log.configuration_at(base).index,
-          .tail = log.slice(std::max(covered, base).next(), log.last().index)};
+  unread_remains all{.known = {.node = self,
+                               .runs = true,
+                               .kept = {core.vote(), core.image()},
+                               .committed = std::max(core.commit(), core.heard_commit()),
+                               .stored = std::move(older)},
+                     .configured = log.configuration_at(base).index,
+                     .tail = log.slice(std::max(covered, base).next(), log.last().index)};
+  all.known.is_doubtful = core.state().judged.verdict != state_verdict::right;
+  return all;
 }
 
 } // namespace understudy

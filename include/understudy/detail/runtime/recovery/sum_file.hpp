@@ -60,7 +60,7 @@ public:
   void offer(const reply_sums& now) {
     const std::lock_guard lock{offer_mutex_};
     now.copy_marks(offered_.marks);
-    offered_.state = now.state;
+    offered_.state = now.copy_state();
   }
 
   void offer(state_mark last) {

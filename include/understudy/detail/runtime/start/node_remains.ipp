@@ -42,7 +42,6 @@ ask_for_remains(const node_body& body, expected<remains> (unread_remains::*finis
     found->known.service = service;
     found->known.marks = sums.marks;
     found->known.state = sums.state;
-    found->known.is_doubtful = core.state().judged.verdict != state_verdict::right;
     found->known.taken = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
     run_in_thread(*system, [slot, finish, found = std::move(found)] {
       slot->answer(std::invoke(finish, std::exchange(*found, {})));
