@@ -69,6 +69,15 @@ if(TARGET node)
   include(../tools/programs/node/process/allocator.cmake)
 endif()
 
+# The package must start on systems whose libstdc++ is older than the compiler's.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -static-libstdc++ UNDERSTUDY_HAS_STATIC_LIBSTDCXX)
+foreach(name IN ITEMS node nodectl)
+  if(TARGET ${name} AND UNDERSTUDY_HAS_STATIC_LIBSTDCXX AND NOT UNDERSTUDY_SANITIZE)
+    target_link_options(${name} PRIVATE -static-libstdc++)
+  endif()
+endforeach()
+
 # A whole service with its test.
 if(TARGET understudy::compiled_service AND TARGET understudy::httplib)
   add_library(orders_handlers OBJECT EXCLUDE_FROM_ALL orders/handlers.cpp)

@@ -17,6 +17,7 @@ a { margin: .5em }
 <nav id="rooms"></nav>
 <h1 id="title"></h1>
 <ul id="lines" aria-live="polite"></ul>
+<p id="link" role="status"></p>
 <div id="pending"></div>
 <form id="say">
   <input id="who" aria-label="Name" value="guest" size="8">
@@ -44,11 +45,14 @@ history.scrollRestoration = 'manual';
 let source, timer, after = 'oldest';
 function reopenIn(milliseconds) {
   clearTimeout(timer);
-  timer = setTimeout(follow, milliseconds);
+  timer = setTimeout(() => follow(noteLoss()), milliseconds);
 }
+
+const noteLoss = () => $('link').textContent = 'No contact with the chat. Trying again';
 
 // A node sends at least every 5 s, so a long silence means that its host is dead.
 function advance(event) {
+  if (event) $('link').textContent = '';
   after = event?.lastEventId || after;
   reopenIn(20000);
 }
@@ -68,15 +72,19 @@ function follow() {
     if (JSON.parse(event.data).error == 'history_lost') location.reload();
   });
   // A browser resumes by itself, except after an error of a proxy.
-  source.onerror = () => source.readyState == source.CLOSED ? reopenIn(1000) : advance();
+  source.onerror = () => {
+    noteLoss();
+    source.readyState == source.CLOSED ? reopenIn(1000) : advance();
+  };
 }
 
-async function post(path, fields, headers) {
+async function post(path, fields, headers, onDelay) {
   for (;; await new Promise(resume => setTimeout(resume, 300)))
     try {
       const response = await fetch(path, {method: 'POST', body: JSON.stringify(fields), headers,
                                           signal: AbortSignal.timeout(15000)});
       if (response.status <= 500) return await response.json();
+      onDelay?.((await response.json()).detail);
     } catch { /* the node has ended */ }
 }
 
@@ -84,32 +92,33 @@ async function post(path, fields, headers) {
 const pending = JSON.parse(sessionStorage.pending ?? '[]');
 function showPending() {
   sessionStorage.pending = JSON.stringify(pending);
-  atEnd(() => $('pending').replaceChildren(...pending.map(({line}) =>
-    make('p', {textContent: `${line.who}: ${line.text} (pending)`}))));
+  atEnd(() => $('pending').replaceChildren(...pending.map(({line, why = 'pending'}) =>
+    make('p', {textContent: `${line.who}: ${line.text} (${why})`}))));
 }
 
-let isSending = false; // one request at a time keeps the lines in order
-async function sendPending() {
+const sending = new Set(); // one request at a time for each room keeps its lines in order
+async function sendPending({path}) {
   showPending();
-  if (isSending) return;
-  for (isSending = true; pending.length; showPending()) {
-    const {path, line, key} = pending[0];
-    const {detail} = await post(path, line, {'Idempotency-Key': key});
-    pending.shift();
+  if (sending.has(path)) return;
+  sending.add(path);
+  for (let next; next = pending.find(one => one.path == path); showPending()) {
+    const {detail} = await post(path, next.line, {'Idempotency-Key': next.key},
+      why => showPending(next.why = `waits for ${next.room}: ${why}`));
+    pending.splice(pending.indexOf(next), 1);
     if (!detail) continue;
     $('note').value = detail;
-    $('text').value = [line.text, $('text').value].filter(Boolean).join(' ');
+    $('text').value = [next.line.text, $('text').value].filter(Boolean).join(' ');
   }
-  isSending = false;
+  sending.delete(path);
 }
 
 $('say').onsubmit = event => {
   event.preventDefault();
-  pending.push({path: `/actors/room/${room}/say`,
+  pending.push({path: `/actors/room/${room}/say`, room: $('title').textContent,
                 line: {who: $('who').value, text: $('text').value},
                 key: crypto.getRandomValues(new Uint32Array(4)).join('-')});
   $('text').value = $('note').value = '';
-  sendPending();
+  sendPending(pending.at(-1));
 };
 
 async function listRooms() {
@@ -122,7 +131,7 @@ async function listRooms() {
 document.onvisibilitychange = follow;
 follow();
 listRooms();
-sendPending();
+pending.forEach(sendPending);
 </script>
 </html>
 )html";

@@ -89,6 +89,24 @@ template <class... Cs> struct commands {};
 /// The queries of a state machine, in the order in which they were added.
 template <class... Qs> struct queries {};
 
+namespace detail {
+
+/// A string literal as the argument of a template.
+template <std::size_t Size> struct literal {
+  consteval explicit(false) literal(const char (&from)[Size]) { std::ranges::copy(from, text); }
+  char text[Size] = {};
+};
+
+} // namespace detail
+
+/// Keeps the place of a former message in the `messages` of a kind. It needs no handler. Hosts
+/// refuse such a message, and its route replies with status 410. `Since` is its former `since`.
+template <detail::literal Name, std::uint32_t Since = 1> struct retired {
+  static constexpr std::string_view message_name = Name.text;
+  static constexpr std::uint32_t since = Since;
+  template <class Archive> void serialize(Archive&) {}
+};
+
 // -- requirements on a state machine --------------------------------------------------------------
 
 /// The request `R` and its reply can both be default-constructed and encoded.
@@ -141,6 +159,10 @@ inline constexpr bool allows_offline = [] {
 }();
 
 namespace detail {
+
+template <class R> inline constexpr bool is_retired = false;
+template <literal Name, std::uint32_t Since>
+inline constexpr bool is_retired<retired<Name, Since>> = true;
 
 template <class M> struct queries_of {
   using type = queries<>;
@@ -361,6 +383,9 @@ namespace detail {
 template <class Result, class R, class Use>
 [[nodiscard]] expected<Result> read_and_use(const wire::request_parts& parts, std::string_view what,
                                             Use& use, std::uint32_t version = 1) {
+  if constexpr (is_retired<R>)
+    return fail_publicly(errc::rejected,
+                         "the message " + std::string{R::message_name} + " is retired");
   R asked{};
   std::uint32_t newest = 1;
   auto read = wire::decode_in(parts.version, parts.body, what, asked, &newest, parts.protocol);

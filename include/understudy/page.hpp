@@ -6,6 +6,7 @@
 /// serve it.
 
 #include <understudy/detail/base/core/text/enum_text.hpp>
+#include <understudy/detail/service/page/actor_script.hpp>
 #include <understudy/detail/service/page/markup.hpp>
 #include <understudy/detail/service/page/script.hpp>
 #include <understudy/detail/service/page/survey_json.hpp>
@@ -95,7 +96,7 @@ private:
           fail(errc::invalid_option, "the page has the paths /state, /events and /plan/ID"));
     response whole{.type = "text/html; charset=utf-8",
                    .body = std::string{ui::markup} + "<script>" + std::string{ui::script}
-                           + "</script>\n"};
+                           + std::string{ui::actor_script} + "</script>\n"};
     whole.headers.emplace_back(
         "Content-Security-Policy",
         "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; "

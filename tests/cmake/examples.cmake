@@ -80,8 +80,8 @@ if(TARGET node)
   set(scripts backup bad_requests keys operate)
   if(NOT UNDERSTUDY_SANITIZE)
     list(APPEND scripts
-      contact large nightly recover remote_admin restore_together scripts shortages starting
-      stays_away survives)
+      contact large nightly places recover remote_admin restore_together scripts shortages
+      starting stays_away survives)
     foreach(case IN ITEMS reloads keeps restores)
       understudy_test(node_program.protected.${case}
         "${folder}/protected" $<TARGET_FILE:node> ${case})

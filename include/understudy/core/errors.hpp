@@ -27,7 +27,7 @@ namespace understudy {
 /// The reason why a call failed. The numbers are part of the wire format and are never reused.
 enum class errc : std::uint8_t {
   none = 0,
-  // This attempt was certainly not applied, except with `reply_too_large`. With `session_unknown`,
+  // This attempt was certainly not applied, unless `is_reply_lost`. With `session_unknown`,
   // `already_answered` and `sequence_reused`, an earlier attempt may have been.
   invalid_option = 1,       ///< options are invalid or in conflict; the text names them
   cluster_exists = 2,       ///< a cluster's only member met another cluster of its service
@@ -49,7 +49,7 @@ enum class errc : std::uint8_t {
   sequence_reused = 18,     ///< a request number or an idempotency key belongs to another request
   already_answered = 19,    ///< a request number below `answered_below`: its reply is gone
   not_applied = 20,         ///< the number was settled as never to be applied
-  reply_too_large = 21,     ///< applied, but the reply was too large to store, or is purged
+  reply_too_large = 21,     ///< applied, but the reply was too large to store
   stale = 22,               ///< a local read is older than the caller allowed
   settings_differ = 23,     ///< the cluster runs with other settings than this node was given
   busy = 24,                ///< a change of the same kind is under way
@@ -73,13 +73,14 @@ enum class errc : std::uint8_t {
   = 41,              ///< the directory is an old copy, which lacks what the node has confirmed
   history_lost = 42, ///< the node no longer has the changes that a watcher needs
   out_of_order = 43, ///< an earlier command is missing at the leader; callers never receive this
+  reply_purged = 44, ///< applied, but `nodectl purge` has deleted the reply
   // The request may have been applied.
   outcome_unknown = 64, ///< the deadline passed, or the node stopped, with the request in flight
 };
 
 namespace detail {
 
-inline constexpr std::array<std::pair<errc, std::string_view>, 45> errc_names{{
+inline constexpr std::array<std::pair<errc, std::string_view>, 46> errc_names{{
     {errc::none, "none"},
     {errc::invalid_option, "invalid_option"},
     {errc::cluster_exists, "cluster_exists"},
@@ -124,6 +125,7 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 45> errc_names{{
     {errc::directory_outdated, "directory_outdated"},
     {errc::history_lost, "history_lost"},
     {errc::out_of_order, "out_of_order"},
+    {errc::reply_purged, "reply_purged"},
     {errc::outcome_unknown, "outcome_unknown"},
 }};
 
@@ -142,11 +144,16 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 45> errc_names{{
   return code == errc::outcome_unknown;
 }
 
+/// Returns true if a command with this error was applied.
+[[nodiscard]] constexpr bool is_reply_lost(errc code) {
+  return code == errc::reply_too_large || code == errc::reply_purged;
+}
+
 /// Returns true if a command with this error was not applied, and never will be. Otherwise a new
 /// command in its place can have its effect twice. An earlier call with `outcome_unknown` stays in
 /// doubt.
 [[nodiscard]] constexpr bool had_no_effect(errc code) {
-  return code != errc::none && code != errc::outcome_unknown && code != errc::reply_too_large
+  return code != errc::none && code != errc::outcome_unknown && !is_reply_lost(code)
          && code != errc::session_unknown && code != errc::already_answered
          && code != errc::sequence_reused;
 }

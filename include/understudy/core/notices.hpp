@@ -492,7 +492,8 @@ struct replica_answer {
 /// The connection to a peer broke, or its actors ended.
 struct peer_lost {
   member_id who = {};
-  bool gone = false; ///< its process is known to have ended, not only out of reach
+  bool gone = false;      ///< its process is known to have ended, not only out of reach
+  bool timed_out = false; ///< it has not closed the connection, but was silent
 };
 
 /// A new connection to a peer is open, so its process runs.

@@ -40,6 +40,13 @@ struct http_request {
   mutable understudy::detail::hang_up_flag left_after = nullptr;
   /// Internal: the caller may be another user of this computer. Only the admin port finds that out.
   mutable bool is_of_other_user = false;
+  /// Internal: the caller has no right to read data, so it gets no text of an exception.
+  mutable bool hides_private_text = false;
+  /// Internal: replies in place of the application. The server calls it after a hang-up, and at its
+  /// end.
+  mutable std::function<void()> give_up = {};
+  /// Internal: the part of the caller's `timeout` that has passed in the wait for the hook.
+  mutable interval waited{0};
 
   [[nodiscard]] std::optional<std::string> parameter(std::string_view name) const {
     const auto found = std::ranges::find(query, name, &name_value::first);

@@ -45,6 +45,8 @@ struct request_row {
   type_describer fields = nullptr;
   type_describer reply = nullptr; ///< null: a message without a reply
   command_opener open = nullptr;  ///< null: the history shows the request as a whole
+  std::string_view name = {};     ///< empty: that of the type
+  bool is_retired = false;
 };
 
 template <class C> [[nodiscard]] command_parts open_command(const bytes& encoded) {
@@ -62,6 +64,13 @@ template <class R> consteval request_row request_row_of() {
     row.reply = describe_initial<typename R::reply>;
   if constexpr (requires(command_parts& to, const R& what) { add_parts(to, what); })
     row.open = open_command<R>;
+  if constexpr (requires { requires std::is_pointer_v<decltype(&R::message_name)>; }) {
+    constexpr std::string_view name = R::message_name;
+    static_assert(!name.empty() && name.find_first_of("/.:") == name.npos,
+                  "`message_name` must not be empty, and has no slash, dot or colon");
+    row.name = name;
+  }
+  row.is_retired = is_retired<R>;
   return row;
 }
 

@@ -141,7 +141,7 @@ public:
         bench_->send(structures::detail::try_letter<K>(name, what, delay, key), false, key));
   }
 
-  /// Sets `named::caller` for the later calls of `request` and `send`. An empty name ends that.
+  /// Sets the caller of later messages and queries to names. An empty name ends that.
   void call_as(std::string caller) { bench_->call_as(std::move(caller)); }
 
   /// Runs a query of a kind on the stored state.
@@ -149,6 +149,11 @@ public:
   [[nodiscard]] expected<typename Q::reply> query(std::string_view name, const Q& what) {
     return bench_->ask(structures::detail::try_query<K>(name, what))
         .and_then(decode_reply_as<typename Q::reply>);
+  }
+
+  /// Internal: runs an encoded query of a kind.
+  [[nodiscard]] expected<bytes> ask(structures::detail::name_query what) {
+    return bench_->ask(std::move(what));
   }
 
   /// Advances the time until the reply differs from `known`. Fails with `timed_out` after `limit`.

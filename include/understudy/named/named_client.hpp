@@ -64,7 +64,8 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
                                  understudy::detail::http_caller http = {},
-                                 bool is_plain_send = false, std::string caller_name = {});
+                                 bool is_plain_send = false,
+                                 understudy::detail::admitted_caller from = {});
 
 /// See `name_reader::add`. `then` runs in the reader's thread, unless `what` is an error.
 UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
@@ -325,6 +326,13 @@ private:
 };
 
 } // namespace understudy::structures
+
+template <class Kind> struct understudy::detail::kind_queries {
+  template <query_of<Kind> Q>
+  [[nodiscard]] static expected<name_query> make(std::string_view name, const Q& what) {
+    return structures::detail::try_query<Kind>(name, what);
+  }
+};
 
 #ifndef UNDERSTUDY_COMPILED
 #include <understudy/detail/named/actors/named_client.ipp>

@@ -207,7 +207,7 @@ template <class Message, bool HasHandler, bool FitsReply> void assert_handler() 
 
 /// Works like `explain_messages`.
 template <class M, class... Handlers> constexpr bool explain_handler() {
-  constexpr bool exists = has_handler<M, Handlers...>;
+  constexpr bool exists = has_handler<M, Handlers...> || understudy::detail::is_retired<M>;
   constexpr bool fits = (fits_reply<Handlers, M> && ...);
   if (!std::is_constant_evaluated())
     assert_handler<M, exists, fits>();

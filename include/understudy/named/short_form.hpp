@@ -45,7 +45,9 @@ concept takes_mutable_me = requires(M& what, named<K>& me) {
 /// Calls the `handle` for `M` with as many of the leading arguments as it takes.
 template <class K, class M, class... Shared>
 auto call_member(M& what, const named<K>& me, [[maybe_unused]] Shared&... shared) {
-  if constexpr (requires { me.state().handle(what, me, shared...); })
+  if constexpr (understudy::detail::is_retired<M>)
+    return;
+  else if constexpr (requires { me.state().handle(what, me, shared...); })
     return me.state().handle(what, me, shared...);
   else if constexpr (requires { me.state().handle(what, me); })
     return me.state().handle(what, me);

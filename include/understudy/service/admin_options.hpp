@@ -29,6 +29,7 @@ class io_loop;
 
 /// Handles a request in the thread of the ports, so it must not block. Any thread may call the
 /// reply, and the request is valid until then. An exception or a dropped reply gives status 500.
+/// A reply has no effect after its caller has hung up.
 using route_handler = std::function<void(const http_request&, http_reply)>;
 
 /// Answers a request of a `route_handler` with the server-sent events of a topic, or of a list of
@@ -82,8 +83,9 @@ struct route_context {
   io_loop& loop;
   http_counters& counters;
   std::function<void(std::vector<certificate_dates>&)> add_port_dates;
-  /// Adds those dates, and the renewals that the ports have refused.
+  /// Adds those dates, the renewals that the ports have refused, and their invalid token files.
   std::function<void(node_status&)> add_port_certificates = {};
+  http_limits limits = {};
 };
 
 } // namespace web

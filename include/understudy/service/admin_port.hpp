@@ -34,7 +34,8 @@ namespace web {
 } // namespace web
 
 /// Has one thread for both ports. It is a handle of its node, so destroy it before the actor
-/// system. Its destructor waits for the open requests. Call its functions from one thread.
+/// system. Its destructor waits for the open requests, but only two seconds for a route or the
+/// hook. Call its functions from one thread.
 class admin_port {
 public:
   /// Fails if an option or one of its files is invalid.

@@ -4,14 +4,18 @@
 /// \file
 /// The types of `admin_options::authorize`. docs/developing/json.md is the manual.
 
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/machine.hpp>
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
+#include <string_view>
 #include <typeinfo>
 #include <utility>
 
@@ -21,17 +25,24 @@ template <state_machine M> class node;
 
 namespace understudy::web {
 
-/// A call of an offer, or one topic of a stream. A copy stays valid until the decision.
+namespace detail {
+using actor_reader
+    = std::function<void(understudy::detail::name_query, std::function<void(expected<bytes>)>)>;
+} // namespace detail
+
+/// A call of an offer, or one topic of a stream. A copy stays valid while its `decision` exists.
 struct offered_call {
   const http_request& request;
   std::string offer = {}; ///< as in `offers`, such as `stock.get`, `cart/add` or `/topics/room/*`
   std::string name = {};  ///< of the actor, without its kind, or of the topic. Otherwise empty
   bool has_token = false; ///< the request has a token of the port that would admit it
+  interval delay{0};      ///< of a message
 
   // Internal.
   std::shared_ptr<const node_body> body = nullptr;
   const std::type_info* type = nullptr;
   bytes encoded = {};
+  std::shared_ptr<const detail::actor_reader> reader = nullptr;
 
   /// Returns the command, query or message, if it has the type `T`.
   template <class T> [[nodiscard]] std::optional<T> message() const {
@@ -43,40 +54,89 @@ struct offered_call {
     return value;
   }
 
+  /// Runs a query of a named actor, and passes its `expected` reply to `then`, in any thread. Of
+  /// several members with `mailboxes`, it asks the first.
+  template <class Kind, class Query, class Then>
+  void query(std::string_view actor, const Query& what, Then then) const {
+    const auto take = [then = std::move(then)](const expected<bytes>& got) {
+      then(got.and_then(decode_reply_as<typename Query::reply>));
+    };
+    if (auto asked = understudy::detail::kind_queries<Kind>::make(actor, what))
+      (*reader)(std::move(*asked), take);
+    else
+      take(tl::unexpected{asked.error()});
+  }
+
   /// Returns the node, for a query. `M` must be the state machine of the service.
   template <state_machine M> [[nodiscard]] understudy::node<M> node() const {
+    if (!body)
+      throw std::logic_error{"the bench has no node: look the caller up with offered_call::query"};
     return understudy::node<M>{body};
   }
 };
 
+/// The terms on which a call is admitted.
+struct admission {
+  interval delay_max{0}; ///< a longer `delay` needs a token of the port
+  /// Time after which the hook decides about an open stream again.
+  interval recheck_after = std::chrono::minutes{1};
+};
+
+namespace detail {
+
+struct verdict {
+  std::string caller = {};
+  admission terms = {};
+  std::string error = {}; ///< the name of an HTTP error; empty with a `caller` or a `response`
+  std::string reason = {};
+  std::optional<http_answer> response = {};
+
+  [[nodiscard]] bool admits() const { return error.empty() && !response; }
+
+  /// Returns a refusal in place of an admission that does not cover the call.
+  [[nodiscard]] verdict checked(bool has_token, interval delay) && {
+    constexpr std::size_t caller_bytes_max = 256; // as in `mailboxes`
+    if (admits() && (caller.empty() || caller.size() > caller_bytes_max))
+      return {.error = "internal", .reason = "authorize must name the caller with 1 to 256 bytes"};
+    if (admits() && !has_token && delay > terms.delay_max)
+      return {.error = "forbidden",
+              .reason = "this caller may delay a message by at most "
+                        + std::to_string(terms.delay_max / std::chrono::seconds{1}) + " s"};
+    return std::move(*this);
+  }
+};
+
+} // namespace detail
+
 /// Takes the decision on an `offered_call`, from any thread. Only the first decision counts, and
-/// the caller gets status 500 if the last copy ends without one.
+/// the caller gets status 500 if the last copy ends without one. A decision has no effect after the
+/// call's `timeout`, after its caller has hung up, or after the stop of the service.
 class decision {
 public:
-  using taker = std::function<void(std::string caller, std::optional<http_answer> refusal)>;
+  using taker = std::function<void(detail::verdict)>;
 
   explicit decision(taker take) : take_{std::move(take)} {}
 
   /// Lets the call run. `caller` has 1 to 256 bytes. It is `named::caller` in the handler, and has
-  /// its own idempotency keys.
-  void admit(std::string caller) const { take_(std::move(caller), std::nullopt); }
+  /// its own idempotency keys and its own share of the port.
+  void admit(std::string caller, const admission& terms = {}) const {
+    take_({std::move(caller), terms});
+  }
 
   /// Refuses with status 401, because the caller has not proved who it is.
   void challenge(std::string reason = "the caller is unknown") const {
-    take_({}, error("unauthorized", std::move(reason)));
+    take_({.error = "unauthorized", .reason = std::move(reason)});
   }
 
   /// Refuses with status 403.
   void refuse(std::string reason = "the caller may not make this call") const {
-    take_({}, error("forbidden", std::move(reason)));
+    take_({.error = "forbidden", .reason = std::move(reason)});
   }
 
   /// Refuses with any response, such as that of `failure_response`.
-  void refuse_with(http_answer response) const { take_({}, std::move(response)); }
+  void refuse_with(http_answer response) const { take_({.response = std::move(response)}); }
 
 private:
-  [[nodiscard]] static http_answer error(const char* name, std::string reason);
-
   taker take_;
 };
 

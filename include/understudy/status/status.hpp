@@ -183,10 +183,12 @@ struct node_status {
   bool electing = false;       ///< the node knows no leader, although a majority of the voters runs
   std::size_t named_slots = 0; ///< the share of this node's hosts in the 256 slots of named actors
   state_verdict verdict = {};  ///< on this node's state, from its comparisons with other members
+  std::string public_application_problem = {}; ///< internal: leaves out the text of an exception
+  /// The members with a directory that have left last. An id stands for an unknown name.
+  std::vector<std::string> former_members = {};
+  std::string token_problem = {}; ///< the reason why a token file of a port admits no new caller
 
   /// Returns true if the node and its service are ready. `/readyz` and the metrics report this.
-  std::string public_application_problem = {}; ///< internal: leaves out the text of an exception
-
   [[nodiscard]] bool serves() const { return ready && !draining && application_problem.empty(); }
 
   /// Returns true if files of the running node were removed. `obstacle` names one of them.
@@ -236,6 +238,13 @@ namespace detail {
     why->detail = why->public_text;
   s.application_problem = s.public_application_problem;
   return s;
+}
+
+[[nodiscard]] inline cluster_survey public_view(cluster_survey all) {
+  all.own = public_view(std::move(all.own));
+  for (auto& [id, report] : all.reports)
+    report.problem = report.public_problem;
+  return all;
 }
 
 /// Returns a remark on the disk of a node, or an empty text if it is healthy.

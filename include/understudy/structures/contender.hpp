@@ -215,7 +215,7 @@ public:
 
   /// Returns true if the command may have been applied although it has failed.
   [[nodiscard]] static bool may_have_effect(errc code) {
-    return code == errc::outcome_unknown || code == errc::reply_too_large;
+    return code == errc::outcome_unknown || is_reply_lost(code);
   }
 
 private:

@@ -65,12 +65,14 @@ public:
       mail::claim, mail::declare_layouts, mail::enlist, mail::report_silence, mail::send_inner,
       pause_names, resume_names, set_aside, set_state, mail::send_journaled, erase_aside,
       erase_actors, cancel_timers, mail::drop_replies, mail::report_end_timed, revive_many,
-      erase_many>;
-  using queries = understudy::queries<
-      mail::take, mail::read_answers, mail::read_states, list_aside, get_usage, mail::take_timed,
-      list_names, list_oldest, describe_name, get_key_usage, mail::read_changes, mail::take_full,
-      mail::read_layouts, mail::take_guarded, list_pauses, inspect_name, list_states, list_largest,
-      mail::list_void_results, mail::read_observation, list_requests, list_delayed>;
+      erase_many, mail::drop_replies_of>;
+  using queries
+      = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
+                            get_usage, mail::take_timed, list_names, list_oldest, describe_name,
+                            get_key_usage, mail::read_changes, mail::take_full, mail::read_layouts,
+                            mail::take_guarded, list_pauses, inspect_name, list_states,
+                            list_largest, mail::list_void_results, mail::read_observation,
+                            list_requests, list_delayed, mail::list_callers, mail::count_kinds>;
   using carrier = mail::finish_submitting;
   using silence_command = mail::report_silence;
   using end_command = mail::report_end;
@@ -144,6 +146,7 @@ public:
   mail::usage apply(const set_limits& c, const applied_at&);
   mail::key_usage apply(const set_key_limits& c, const applied_at&);
   mail::drop_replies::reply apply(const mail::drop_replies& c, const applied_at&);
+  mail::drop_replies_of::reply apply(const mail::drop_replies_of& c, const applied_at&);
   erase_names::reply apply(const erase_names& c, const applied_at& at);
   bool apply(const pause_names& c, const applied_at& at);
   bool apply(const resume_names& c, const applied_at& at);
@@ -156,6 +159,8 @@ public:
   cancel_timers::reply apply(const cancel_timers& c, const applied_at& at);
   [[nodiscard]] list_requests::reply query(const list_requests& q) const;
   [[nodiscard]] list_delayed::reply query(const list_delayed& q, const read_at& at) const;
+  [[nodiscard]] mail::list_callers::reply query(const mail::list_callers& q) const;
+  [[nodiscard]] mail::count_kinds::reply query(const mail::count_kinds&) const;
   [[nodiscard]] list_pauses::reply query(const list_pauses&, const read_at& at) const;
   [[nodiscard]] inspect_name::reply query(const inspect_name& q, const read_at& at) const;
   [[nodiscard]] list_states::reply query(const list_states& q) const;

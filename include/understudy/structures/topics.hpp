@@ -127,8 +127,13 @@ public:
   /// Returns the number up to which all events are gone.
   event_number expire(applied_at) { return index_.drop_oldest(dropper()); }
 
-  /// A structure needs this function for the added fields of its payloads.
-  void use_version(std::uint32_t) {}
+  /// Returns the version in a cluster that uses protocol 12 or a later one. In version 2, an erased
+  /// topic leaves no name.
+  [[nodiscard]] static constexpr std::uint32_t version_in(std::uint32_t protocol) {
+    return protocol >= 13 ? 2 : 1;
+  }
+
+  void use_version(std::uint32_t version) { index_.hides_erased = version >= 2; }
 
   void measure(usage_meter& to) const noexcept {
     const auto used = index_.usage();

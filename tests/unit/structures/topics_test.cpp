@@ -117,6 +117,25 @@ TEST_CASE_FIXTURE(board, "an erasure ends only the readers that lack an erased e
   CHECK(usage().topics == 0);
 }
 
+TEST_CASE_FIXTURE(board,
+                  "in version 2, an erased topic leaves no name, and still ends its readers") {
+  machine.use_version(2);
+  const auto start = newest();
+  publish("of ann", "1");
+  publish("other", "2");
+  apply(news::erase{"of ann"});
+  CHECK(!std::string{wire::encode(machine).text()}.contains("of ann"));
+  CHECK(machine.query(news::list_topics{}).items.size() == 1);
+  reload();
+  machine.use_version(2);
+  CHECK(text("of ann", start) == "lost");
+  CHECK(text("quiet", start).empty());
+  const auto later = newest();
+  publish("of ann", "3");
+  CHECK(text("of ann", start) == "lost");
+  CHECK(text("of ann", later) == "3");
+}
+
 TEST_CASE_FIXTURE(board, "an erasure and a lower limit work in bounded steps") {
   apply(news::set_limits{{.topic_events_max = 20'000}});
   for (int i = 0; i < 15'000; ++i)

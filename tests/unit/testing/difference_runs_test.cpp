@@ -87,8 +87,12 @@ public:
       check_backup(id);
     if (is_settled)
       return std::ranges::any_of(all_, is_damaged()) ? "decided" : "no damage";
-    // Only a member that needs a snapshot can leave the members without a majority.
-    require(flawed_ && !copiers_.empty(), "the members do not decide");
+    // The members lack a majority only if one needs a snapshot, or if the flawed one has restarted
+    // from its own, and so cannot tell whether the copies from the joins precede the difference.
+    require(
+        flawed_
+            && (!copiers_.empty() || run_.part<monitor>(flawed_).verdict().agreed == log_index{}),
+        "the members do not decide");
     if (is_silent_)
       return "only reported";
     const auto right = std::ranges::find_if(all_, [&](member_id id) {
@@ -98,8 +102,19 @@ public:
     if (right == all_.end())
       return "copied to all";
     require(run_.trust(*right).has_value(), "the right member is not trusted");
-    require(settles(), "the operator cannot decide");
-    return "decided by the operator";
+    if (settles())
+      return "decided by the operator";
+    // A listener can miss that decision. It serves nothing, and waits for a majority of right
+    // voters.
+    const auto is_safe = [&](member_id id) {
+      const auto verdict = verdict_of(id);
+      return !is_damaged()(id) ? verdict == state_verdict::right
+                               : verdict == state_verdict::wrong
+                                     || (verdict == state_verdict::doubted
+                                         && !has_vote(*run_.look(id).newest.content, id));
+    };
+    require(std::ranges::all_of(all_, is_safe), "the operator cannot decide");
+    return "decided, but a wrong listener stays doubted";
   }
 
 private:
@@ -137,7 +152,7 @@ private:
   }
 
   void begin_from_backup() {
-    typed_cluster<flawed> old{{}, 1};
+    typed_cluster<flawed> old{{.rules = run_.options().rules}, 1};
     const auto only = old.found("old");
     old.submit(only, tally::bump{1});
     old.run_for(2s);

@@ -2,13 +2,14 @@
 #pragma once
 
 /// \file
-/// Reads and prints the requests that the handlers of unfinished messages have made.
+/// Reads and prints the callers of unfinished messages, and the requests of their handlers.
 
 #include "data_client.hpp"
 #include "data_text.hpp"
 
 #include <map>
 #include <ostream>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,25 @@ inline void print_abandoned(const json_tree& done, std::ostream& out) {
   for (const auto& one : done["abandoned"].items)
     out << "abandoned: " << request_line(one) << " (for message " << printable(one["asker_id"].text)
         << " to " << escaped(one.bytes_in("asker")) << ')' << std::endl;
+}
+
+/// Adds the field `caller` to the messages that have one. They are set aside, or wait for `name`.
+inline void add_callers(data_client& service, std::vector<json_tree>& messages,
+                        const std::string& name = {}) {
+  const auto query = service.mailboxes() + "list_callers";
+  if (service.entry(query).items.empty()) // the node has release 0.11.0
+    return;
+  for (const auto some : messages | std::views::chunk(1'024)) {
+    std::string ids;
+    for (const auto& one : some)
+      understudy::web::add_to_list(ids, one["id"].dump());
+    const auto found = service.ask_locally(
+        service.call_of(query, "{\"ids\":[" + ids + "]," + bytes_field("name", name) + '}'));
+    for (const auto& item : found["reply"]["items"].items)
+      for (auto& one : some)
+        if (one["id"].text == item["id"].text)
+          one.items.push_back(item.items.back());
+  }
 }
 
 /// Each function throws `command_end` if it fails.

@@ -30,6 +30,9 @@
 #include "tables.hpp"
 #include "top.hpp"
 
+#include <algorithm>
+#include <chrono>
+#include <cmath>
 #include <cstdint>
 #include <filesystem>
 #include <iostream>
@@ -37,6 +40,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -74,7 +78,7 @@ private:
   exit_code send(const admin_request& row, const std::vector<std::string>& places) {
     using nlohmann::json;
     using understudy::web::reply_view;
-    const auto what = request_of(row);
+    const auto what = request_of(row, row.name == "bootstrap" ? await_any(places) : told_.timeout);
     const auto print = [&](auto text_of) {
       return ask_until_answered(places, what, [&](const json& said) {
         out_ << text_of(said);
@@ -115,10 +119,23 @@ private:
     return exit_code::unknown;
   }
 
-  [[nodiscard]] request request_of(const admin_request& row) const {
+  /// Waits until one of the nodes has started. Returns the rest of the timeout, in seconds.
+  [[nodiscard]] double await_any(const std::vector<std::string>& places) {
+    using namespace std::chrono;
+    const auto end = steady_clock::now() + duration<double>{told_.timeout};
+    const auto is_starting = [&](const std::string& at) {
+      const auto got = nodes_.ask(at, {"GET", "/status"});
+      return got.how == contact::unreachable || got.status == 503;
+    };
+    while (steady_clock::now() + 100ms < end && std::ranges::all_of(places, is_starting))
+      std::this_thread::sleep_for(50ms);
+    return std::max(0.1, std::round(duration<double>{end - steady_clock::now()}.count() * 10) / 10);
+  }
+
+  [[nodiscard]] request request_of(const admin_request& row, double timeout) const {
     request what{row.method, row.path(), told_.query};
     if (row.takes_timeout)
-      what.query.emplace(what.query.begin(), "timeout", nlohmann::json(told_.timeout).dump());
+      what.query.emplace(what.query.begin(), "timeout", nlohmann::json(timeout).dump());
     if (row.takes_settings)
       what.body = told_.settings.dump();
     return what;

@@ -119,6 +119,13 @@ public:
 
   json_tree ask(request what) { return fetch(with_options(std::move(what))); }
 
+  /// Runs a query at the node itself, because a leader of an older release may not have it.
+  json_tree ask_locally(request what) {
+    if (!told_.keys.is_local)
+      what.query.emplace_back("consistency", "local");
+    return ask(std::move(what));
+  }
+
   json_tree ask_at(const std::string& address, request what) {
     return parse(send({address}, with_options(std::move(what))));
   }

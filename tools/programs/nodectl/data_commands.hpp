@@ -219,7 +219,10 @@ private:
   }
 
   void purge() {
-    confirm("the history of the log and all stored replies");
+    if (data_.caller && data_.caller->empty())
+      service_.refuse("--caller must not be empty", exit_code::bad_options);
+    confirm(data_.caller ? "the history of the log, and the stored replies of that caller"
+                         : "the history of the log and all stored replies");
     purger{told_, service_, out_}.run();
   }
 
@@ -312,6 +315,9 @@ private:
     auto actor = service_.ask_mailboxes(request{"GET", actors_path}.about(address()));
     actor.items.push_back(actor_requests{service_, address()}.awaited_by(actor));
     actor.items.push_back(delayed_messages());
+    for (auto& field : actor.items)
+      if (field.name == "messages" || field.name == "delayed_messages")
+        add_callers(service_, field.items, address());
     print(actor, actor_text(actor));
     if (actor["has_state"].text != "true" && actor["waiting"].text == "0"
         && actor["delayed"].text == "0" && actor["set_aside"].text == "0")
@@ -418,15 +424,17 @@ private:
   void each_aside(const item_taker& use) {
     bool has_match = false;
     for (std::string after; out_;) {
-      const auto page = service_.ask_mailboxes({"GET", "/admin/data/aside", {{"after", after}}});
-      if (page["items"].items.empty())
+      auto page = service_.ask_mailboxes({"GET", "/admin/data/aside", {{"after", after}}})["items"];
+      if (page.items.empty())
         break;
-      for (const auto& one : page["items"].items)
+      if (told_.command == "aside")
+        add_callers(service_, page.items);
+      for (const auto& one : page.items)
         if (one.bytes_in("to").starts_with(address())) {
           has_match = true;
           use(one);
         }
-      after = page["items"].items.back()["id"].text;
+      after = page.items.back()["id"].text;
     }
     if (data_.prefix && !has_match)
       service_.refuse("no message is set aside for a KIND/NAME that begins with "

@@ -38,6 +38,7 @@ struct data_options {
   std::optional<std::string> state = {};    ///< as JSON, or `-`
   std::optional<std::string> timer = {};    ///< its key
   std::optional<std::uint64_t> digest = {}; ///< that the stored state must have
+  std::optional<std::string> caller = {};   ///< as the hook names it
   bool follows = false;
   bool with_states = false;
   bool only_largest = false;
@@ -90,8 +91,11 @@ inline void add_finish_update(CLI::App& app, data_options& o) {
 }
 
 inline void add_purge(CLI::App& app, data_options& o) {
-  app.add_subcommand("purge", "remove deleted data from the files of all nodes")
-      ->add_flag("--yes", o.is_confirmed, "purge without a question");
+  auto* purge = app.add_subcommand("purge", "remove deleted data from the files of all nodes");
+  add_text(purge, "--caller", o.caller,
+           "keep the stored replies of other callers, except at erased actors")
+      ->type_name("NAME");
+  purge->add_flag("--yes", o.is_confirmed, "purge without a question");
 }
 
 inline void add_topic_commands(CLI::App& app, data_options& o, key_options& common) {

@@ -59,7 +59,9 @@ namespace nodectl {
 
 [[nodiscard]] inline std::string message_text(const json_tree& message) {
   const auto& type = message["message"].text;
-  return printable(type.empty() ? "(not described)" : type) + ' ' + value_text(message, "fields");
+  const auto caller = message.bytes_in("caller");
+  return printable(type.empty() ? "(not described)" : type) + ' ' + value_text(message, "fields")
+         + (caller.empty() ? "" : " from " + escaped(caller));
 }
 
 /// Takes a request that a handler has made.

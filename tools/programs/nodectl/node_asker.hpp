@@ -39,7 +39,7 @@ public:
       if (text_in(got.body, "error") == "no_such_route" && &at != &places.back())
         continue; // the next node may have a newer build
       if (is_certain(got))
-        return tl::unexpected{show_complaints(is_unmet(got) ? exit_code::unmet : exit_code::no)};
+        return tl::unexpected{show_complaints(status_of(got))};
       complaints_ += "nodectl: the outcome is unknown; the request may still be executed\n";
       break;
     }
@@ -64,9 +64,12 @@ private:
     return got.how == contact::unreachable || text_in(got.body, "certainty") == "not_applied";
   }
 
-  /// Returns true if the request failed because of the state of its key.
-  [[nodiscard]] static bool is_unmet(const reply& got) {
-    return got.status == 412 || text_in(got.body, "error") == "key_missing";
+  /// Returns the exit status for a rejected request.
+  [[nodiscard]] static exit_code status_of(const reply& got) {
+    const auto error = text_in(got.body, "error");
+    return got.status == 412 || error == "key_missing" ? exit_code::unmet
+           : error == "cluster_exists"                 ? exit_code::cluster_exists
+                                                       : exit_code::no;
   }
 
   /// Returns true if the next node may succeed, because this node is stopping or is not the leader.

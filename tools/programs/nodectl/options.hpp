@@ -130,6 +130,7 @@ EXIT STATUS
       over 80 % of the sessions are open. For backup: it is saved, but may not restore.
       For compare: the states differ.
   6   For health: the cluster has no leader.
+  7   For bootstrap: a cluster exists already, and nothing changed.
 
 docs/README.md is the complete manual.
 )";

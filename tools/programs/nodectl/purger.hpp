@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <ostream>
 #include <string>
 #include <thread>
@@ -34,12 +35,30 @@ public:
       answers.push_back(drop_replies(one, std::to_string(INT64_MAX), "0")["newest_answer"].text);
     const auto through = newest_index();
     std::this_thread::sleep_for(grace);
+    std::uint64_t kept = 0;
     for (std::size_t i = 0; i < members.size(); ++i) {
-      auto rest = drop_replies(members[i], "0", answers[i])["rest"].text;
-      while (rest != "0")
-        rest = drop_replies(members[i], rest, "0")["rest"].text;
+      drop_replies(members[i], std::to_string(INT64_MAX), answers[i]);
+      std::string rest = "0";
+      do {
+        const auto done = drop_replies(members[i], rest, "0", told_.data.caller);
+        kept += number_in(done["kept"]);
+        rest = done["rest"].text;
+      } while (rest != "0");
     }
-    await_members(number_in(purge(std::to_string(through))));
+    if (told_.data.caller)
+      out_ << "kept " << kept << " replies of other callers\n";
+    const auto begun = std::chrono::steady_clock::now();
+    // A member that needs a snapshot afterwards skips the purge, and keeps its `aside-N/`.
+    static_cast<void>(await_reports(
+        told_, service_,
+        [&](const json_tree& one) {
+          return number_in(one["report"]["applied"]) >= through
+                 || one["report"]["has_stopped"].text == "true";
+        },
+        begun));
+    const auto index = number_in(purge(std::to_string(through)));
+    name_former_members();
+    await_members(index, begun);
   }
 
 private:
@@ -68,12 +87,23 @@ private:
   }
 
   json_tree drop_replies(const std::string& member, const std::string& from,
-                         const std::string& answers) {
+                         const std::string& answers,
+                         const std::optional<std::string>& caller = {}) {
     return service_.ask(
         {.method = "POST",
          .path = "/admin/drop-replies",
-         .query = {{"member", member}, {"from", from}, {"answers_through", answers}},
+         .query = {{"member", member},
+                   {"from", from},
+                   {caller ? "caller" : "answers_through", caller.value_or(answers)}},
          .is_repeatable = true});
+  }
+
+  void name_former_members() {
+    std::string names;
+    for (const auto now = status(); const auto& one : now["former_members"].items)
+      names += (names.empty() ? "" : ", ") + printable(one.text);
+    if (!names.empty())
+      out_ << "no purge reaches the directories of these former members: " << names << '\n';
   }
 
   /// Returns the index of the purge.
@@ -84,10 +114,10 @@ private:
                          .is_repeatable = true})["index"];
   }
 
-  void await_members(std::uint64_t index) {
+  void await_members(std::uint64_t index, std::chrono::steady_clock::time_point begun) {
     const auto is_done
         = [&](const json_tree& one) { return number_in(one["report"]["keeps_after"]) >= index; };
-    const auto members = await_reports(told_, service_, is_done);
+    const auto members = await_reports(told_, service_, is_done, begun);
     std::string left;
     for (const auto& one : members) {
       const auto name = member_name(one);

@@ -187,6 +187,44 @@ struct list_delayed {
   template <class Archive> void serialize(Archive& archive) { archive(kind, name, after); }
 };
 
+/// Returns the callers of messages that have one. They are set aside, or wait for `name`.
+struct list_callers {
+  static constexpr structure_version since{7};
+  struct item {
+    message_number id = {};
+    std::string caller = {};
+    template <class Archive> void serialize(Archive& archive) { archive(id, caller); }
+  };
+  struct reply {
+    std::vector<item> items = {};
+    template <class Archive> void serialize(Archive& archive) { archive(items); }
+  };
+  std::vector<message_number> ids = {}; ///< 1 to `batch_max`
+  address name = {};
+  template <class Archive> void serialize(Archive& archive) { archive(ids, name); }
+};
+
+/// Returns the sizes of each kind.
+struct count_kinds {
+  static constexpr structure_version since{7};
+  struct item {
+    std::string kind = {};
+    std::uint64_t names = 0; ///< with a stored state
+    std::uint64_t waiting = 0;
+    std::uint64_t set_aside = 0;
+    std::uint64_t pauses = 0;
+    template <class Archive> void serialize(Archive& archive) {
+      archive(kind, names, waiting, set_aside, pauses);
+    }
+  };
+  struct reply {
+    std::vector<item> items = {};
+    bool is_partial = false; ///< it has counted only 100,000 mailboxes, or messages that are aside
+    template <class Archive> void serialize(Archive& archive) { archive(items, is_partial); }
+  };
+  template <class Archive> void serialize(Archive&) {}
+};
+
 /// Returns a batch of the stored states, in the order of their addresses.
 struct list_states {
   static constexpr structure_version since{5};

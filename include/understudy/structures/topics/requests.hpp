@@ -85,7 +85,7 @@ struct newest {
 struct list_topics {
   struct item {
     std::string topic = {};
-    std::uint64_t events = 0; ///< 0: the topic is erased
+    std::uint64_t events = 0; ///< 0: version 1 has erased the topic
     std::uint64_t bytes = 0;
     event_number newest = {};
     template <class Archive> void serialize(Archive& archive) {

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <string>
 #include <utility>
 
@@ -89,6 +90,23 @@ TEST_CASE("SEC8: a key that another user or a foreign group owns is refused") {
            "group; set mode 0600");
   found.st_mode = S_IFREG | 0400;
   CHECK(security::detail::complaint_about_access(found) == "");
+}
+
+TEST_CASE("with an ACL, its entries decide who can read a key") {
+  using entry = security::detail::acl_entry;
+  struct stat found{};
+  found.st_mode = S_IFREG | 0440;
+  found.st_gid = 4'000'000'000;
+  const auto with = [&](entry one) {
+    const std::array acl{entry{entry::named_user, entry::may_read, ::geteuid()}, one};
+    return security::detail::complaint_about_access(found, acl);
+  };
+  CHECK(with({entry::owning_group, 0, 0}).empty()); // a credential of systemd
+  CHECK(with({entry::named_user, 0, 4'711}).empty());
+  CHECK(with({entry::named_group, entry::may_read, ::getegid()}).empty());
+  CHECK(with({entry::owning_group, entry::may_read, 0}).contains("access to group 4000000000"));
+  CHECK(with({entry::named_user, entry::may_read, 4'711}).contains("access to user 4711;"));
+  CHECK(with({entry::named_group, entry::may_read, 4'711}).contains("access to group 4711;"));
 }
 
 TEST_CASE("a file that is missing, long or none is named, with the reason") {

@@ -284,7 +284,10 @@ private:
 
   void follow(caller_process& in, const mail::address& name, std::optional<std::uint64_t> known) {
     const auto size_of = [](const bytes* state) -> expected<detail::opened_state> {
-      return [size = requests_in(state).size()](const bytes&) { return wire::encode(size); };
+      return detail::opened_state{
+          [size = requests_in(state).size()](const bytes&, const asked_by&) {
+            return wire::encode(size);
+          }};
     };
     const auto then = [=, this, &in](const expected<name_reply>& got) {
       if (got && got->body) {

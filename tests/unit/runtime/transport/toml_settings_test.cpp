@@ -86,24 +86,32 @@ TEST_CASE("a form of INI or a typing error is refused with its file and line") {
   CHECK(parsed("\n[[a]]\nb = 1") == "f:2: 'a' must not be a list of tables");
 }
 
-TEST_CASE("a key with very many groups or brackets is refused, but a long list is not") {
-  std::string key, list;
-  for (int i = 0; i < 2'000; ++i) {
-    key += "a.";
-    list += "'a.b',";
+TEST_CASE("a key below an empty list is refused with its line") {
+  for (const std::string second : {"seed.b = 1", "[seed.b]", "[[seed.b]]", "[[seed]]", "[seed]"}) {
+    const auto error = parsed("x = 1\nseed = []\n" + second + '\n');
+    CHECK_MESSAGE(error.starts_with("f:3: "), error);
   }
-  CHECK(parsed('\n' + key + "a = 1").starts_with("f:2: a file may have 500"));
-  CHECK(parsed("a = " + std::string(100'000, '[')).starts_with("f:1: a file may have 500"));
-  CHECK(toml_settings("a = " + std::string(499, '[') + std::string(499, ']'), "f"));
-  CHECK(toml_settings("a = [" + list + ']', "f"));
+  CHECK(parsed("a = {seed = [], seed.b = 1}").starts_with("f:1: "));
 }
 
-TEST_CASE("a file may have 500 keys, and the banners of its comments do not count") {
-  std::string text;
-  for (int i = 0; i < 500; ++i)
-    text += "key" + std::to_string(i) + " = 1 # ====\n";
-  CHECK(toml_settings("# " + std::string(1'000, '=') + '\n' + text, "f"));
-  CHECK(parsed(text + "more = 1").starts_with("f:501: a file may have 500 keys"));
+TEST_CASE("a file beyond a limit is refused with the line, and one at the limits is read") {
+  const auto times = [](int count, const std::string& part) {
+    std::string text;
+    while (count-- > 0)
+      text += part;
+    return text;
+  };
+  const auto nested = [&](int levels, int dots) {
+    return "a = " + times(levels, "{\",\"." + times(dots - 1, "a.") + "a = ") + '1'
+           + times(levels, "}");
+  };
+  CHECK(parsed('\n' + times(1'001, "a.") + "a = 1").starts_with("f:2: a file may have 32 KiB"));
+  CHECK(parsed("a = " + times(201, "[")).starts_with("f:1: a file may have 32 KiB"));
+  CHECK(parsed(nested(240, 491)).starts_with("f:1: a file may have 32 KiB"));
+  CHECK(parsed(times(60'000, "\"#\" = 1\n")).starts_with("f:4097: a file may have 32 KiB"));
+  CHECK(toml_settings("a = " + times(200, "[") + times(200, "]"), "f"));
+  CHECK(toml_settings(nested(20, 50), "f"));
+  CHECK(toml_settings("a = [" + times(300, "'10.0.0.1:7000',") + ']', "f"));
 }
 
 } // namespace toml_settings_test

@@ -39,7 +39,7 @@ TEST_CASE("a port renews its certificate and its token independently") {
   CHECK(secrets.certificate()->names().at(0) == "new");
   CHECK_FALSE(secrets.renewal_is_refused());
   CHECK(secrets.right_of(second) == access_right::none);
-  CHECK(secrets.has_invalid_tokens());
+  CHECK(secrets.token_problem().starts_with("the token file"));
 
   const auto both = load({.extended_key_usage = "clientAuth"}, "");
   CHECK(both.starts_with("the token file"));

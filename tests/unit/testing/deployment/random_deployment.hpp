@@ -225,8 +225,6 @@ private:
   /// Replaces all nodes at once. Some of the new ones pause while the old ones stop.
   void pause_successors() {
     using namespace std::chrono_literals;
-    if (lists_crashed() && run_.options().crash_noticed < 1)
-      run_.run_for(2s); // a stop counts on a vanished voter until a leader has reported its silence
     const auto old = scheduler_.serving();
     const auto added = add(std::min<std::size_t>(old.size(), 4));
     if (!can_spare(old))

@@ -86,7 +86,7 @@ public:
     serving_.erase(name);
     const auto id = id_of(name);
     run_.schedule(delay, [this, id] { run_.announce_stop(id); });
-    run_.schedule(delay + grace, [this, id] { run_.crash(id); });
+    run_.schedule(delay + grace, [this, id] { crash(id); });
   }
 
   /// Pauses a node after `delay`, for `length`.
@@ -98,7 +98,7 @@ public:
 
   void kill(const std::string& name) {
     serving_.erase(name);
-    run_.crash(id_of(name));
+    crash(id_of(name));
   }
 
   void remove_disk(const std::string& name) { run_.wipe(id_of(name)); }
@@ -155,7 +155,25 @@ private:
     bool is_earlier;
   };
 
+  /// The connections to a host that vanishes time out after a second.
+  void crash(member_id id) {
+    run_.crash(id);
+    if (run_.options().crash_noticed < 1)
+      run_.schedule(std::chrono::seconds{1}, [this, id] {
+        if (!run_.runs(id) && timed_out_.insert(id).second)
+          tell_others(id, peer_lost{.who = id, .timed_out = true});
+      });
+  }
+
+  void tell_others(member_id about, const sibling_message& what) {
+    for (const auto other : run_.nodes())
+      if (other != about)
+        run_.tell(other, what);
+  }
+
   void started(const std::string& name, member_id id) {
+    if (timed_out_.erase(id) > 0)
+      tell_others(id, peer_connected{id});
     serving_.erase(name);
     nodes_.insert_or_assign(name, node{id, run_.clock_of(id), starts_earlier_});
   }
@@ -195,6 +213,7 @@ private:
   }
 
   typed_cluster<tally>& run_;
+  std::set<member_id> timed_out_;
   random_stream random_;
   interval drain_;
   std::map<std::string, node> nodes_;

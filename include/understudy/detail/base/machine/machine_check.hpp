@@ -64,10 +64,16 @@ template <class M, class Command> constexpr bool explain_command() {
   return false;
 }
 
+template <class K, class Q>
+concept answers_with_caller = requires(const K state, const Q& q, const asked_by& by) {
+  K::kind_name;
+  { state.query(q, by) } -> std::convertible_to<typename Q::reply>;
+};
+
 template <class M, class Query> constexpr bool explain_query() {
   using traits = queries_traits<M>;
   if constexpr (explain_request<M, Query, traits::template count<Query>>()) {
-    if constexpr (!answers_query<M, Query>)
+    if constexpr (!answers_query<M, Query> && !answers_with_caller<M, Query>)
       static_assert(never<Query>, "has no query(const Query&) const that returns its reply");
     else
       return true;
@@ -174,6 +180,23 @@ template <class K> [[nodiscard]] std::pair<bytes, std::uint32_t> encode_kind_sta
   return {version == 1 ? first.take() : wire::encode_layered(state, {version}), version};
 }
 
+/// Answers the queries of a kind for one caller.
+template <class K, class List = typename queries_of<K>::type> struct asked_state;
+template <class K, class... Qs> struct asked_state<K, understudy::queries<Qs...>> {
+  using queries = understudy::queries<Qs...>;
+  static constexpr bool reads_caller = (answers_with_caller<K, Qs> || ...);
+
+  template <class Q> [[nodiscard]] typename Q::reply query(const Q& what) const {
+    if constexpr (answers_with_caller<K, Q>)
+      return state.query(what, by);
+    else
+      return state.query(what);
+  }
+
+  const K& state;
+  const asked_by& by;
+};
+
 /// The `state_answerer` of the kind `K`. Exceptions of the kind's code propagate. Equal replies get
 /// equal bytes, because callers compare their tags.
 template <class K>
@@ -182,9 +205,12 @@ template <class K>
     expected<K> state = stored ? wire::decode_layered<K>(stored->view(), "state") : K{};
     if (!state)
       return tl::unexpected{state.error()};
-    return [own = std::make_shared<const K>(std::move(*state))](const bytes& asked) {
-      return answer_in_list(*own, asked, {}, any_fields, wire::item_order::sorted);
-    };
+    return opened_state{[own = std::make_shared<const K>(std::move(*state))](const bytes& asked,
+                                                                             const asked_by& by) {
+                          return answer_in_list(asked_state<K>{*own, by}, asked, {}, any_fields,
+                                                wire::item_order::sorted);
+                        },
+                        asked_state<K>::reads_caller};
   } else {
     return {};
   }

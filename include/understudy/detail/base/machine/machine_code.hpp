@@ -239,7 +239,8 @@ template <class R> void list_request(wire::detail::layout_writer& to, std::uint3
   if (since_of<R> > version)
     return to.skip();
   to.open(&typeid(R));
-  to.add(R{});
+  if constexpr (!is_retired<R>)
+    to.add(R{});
   if constexpr (requires { requires std::default_initializable<typename R::reply>; })
     to.add(typename R::reply{});
   to.close();

@@ -8,11 +8,24 @@
 #include <understudy/core/errors.hpp>
 
 #include <functional>
+#include <string>
+
+namespace understudy {
+
+/// The optional second parameter of a kind's `query`.
+struct asked_by {
+  std::string caller = {}; ///< as `named::caller` for a message: empty unless the hook has named it
+};
+
+} // namespace understudy
 
 namespace understudy::detail {
 
-/// Returns the encoded reply to a query of a kind, from one decoded state.
-using opened_state = std::function<expected<bytes>(const bytes& query)>;
+/// One decoded state of a kind.
+struct opened_state {
+  std::function<expected<bytes>(const bytes& query, const asked_by&)> answer = {};
+  bool reads_caller = false;
+};
 
 /// Decodes the state of a kind. `state` is null for a name without a state.
 using state_answerer = expected<opened_state> (*)(const bytes* state);

@@ -10,15 +10,19 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 
+#include <endian.h>
 #include <fcntl.h>
 #include <openssl/crypto.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstddef>
+#include <cstdint>
+#include <cstring>
 #include <span>
 #include <string>
 #include <string_view>
@@ -63,7 +67,8 @@ private:
 enum class readable_by : std::uint8_t {
   anybody, ///< for certificates
   /// For keys: the owner, and the group if the process belongs to it. Then the owner has to be root
-  /// or the user of the process. Kubernetes mounts a Secret in this way, with mode 0440.
+  /// or the user of the process. Kubernetes mounts a Secret in this way, with mode 0440. An ACL may
+  /// add this user, as for a credential of systemd.
   this_process,
 };
 
@@ -90,8 +95,27 @@ file_failure(std::string_view what, const std::string& path, std::string_view wh
   return group == ::getegid() || std::ranges::find(own, group) != own.end();
 }
 
-/// Returns why a file with this owner and mode must not hold a key; empty if it may.
-[[nodiscard]] inline std::string complaint_about_access(const struct stat& found) {
+/// An entry of an ACL, as the kernel returns it: little-endian.
+struct acl_entry {
+  enum : std::uint16_t { named_user = 2, owning_group = 4, named_group = 8, may_read = 4 };
+  std::uint16_t tag, rights;
+  std::uint32_t id;
+};
+
+/// Returns the ACL of a file; empty if it has none. With an ACL, the mode's bits for the group are
+/// only the mask of these entries.
+[[nodiscard]] inline std::vector<acl_entry> acl_of(const descriptor& file) {
+  std::vector<char> raw(1 << 16); // the kernel's limit
+  const auto size = ::fgetxattr(file.get(), "system.posix_acl_access", raw.data(), raw.size());
+  std::vector<acl_entry> all;
+  for (::ssize_t at = 4; at < size; at += ::ssize_t{sizeof(acl_entry)}) // a version comes first
+    std::memcpy(&all.emplace_back(), raw.data() + at, sizeof(acl_entry));
+  return all;
+}
+
+/// Returns why a file with this owner, mode and ACL must not hold a key; empty if it may.
+[[nodiscard]] inline std::string complaint_about_access(const struct stat& found,
+                                                        std::span<const acl_entry> acl = {}) {
   const auto mode = "has mode " + in_octal(found.st_mode & 07777);
   if ((found.st_mode & (S_IWGRP | S_IXGRP | S_IRWXO)) != 0)
     return mode + ", which gives access to other users; set mode 0600, or 0440 for a group";
@@ -100,19 +124,30 @@ file_failure(std::string_view what, const std::string& path, std::string_view wh
   if (found.st_uid != 0 && found.st_uid != ::geteuid())
     return mode + " and belongs to user " + std::to_string(found.st_uid)
            + "; set mode 0600, or make root or the user of this process the owner";
-  if (!is_own_group(found.st_gid))
+  bool group_reads = acl.empty();
+  for (const auto& one : acl) {
+    const auto tag = (le16toh(one.rights) & acl_entry::may_read) != 0 ? le16toh(one.tag) : 0;
+    const auto id = le32toh(one.id);
+    group_reads = group_reads || tag == acl_entry::owning_group;
+    if ((tag == acl_entry::named_user && id != 0 && id != ::geteuid())
+        || (tag == acl_entry::named_group && !is_own_group(id)))
+      return std::string{"has an ACL that gives access to "}
+             + (tag == acl_entry::named_user ? "user " : "group ") + std::to_string(id)
+             + "; remove that entry with setfacl";
+  }
+  if (group_reads && !is_own_group(found.st_gid))
     return mode + ", which gives access to group " + std::to_string(found.st_gid)
            + ", but this process is not in that group; set mode 0600";
   return {};
 }
 
 /// Returns what is wrong with the kind, mode or size of a file; empty if nothing is.
-[[nodiscard]] inline std::string complaint_about(const struct stat& found, readable_by who,
-                                                 std::size_t bytes_max) {
+[[nodiscard]] inline std::string complaint_about(const descriptor& file, const struct stat& found,
+                                                 readable_by who, std::size_t bytes_max) {
   if (!S_ISREG(found.st_mode))
     return "is not a regular file";
   if (who == readable_by::this_process)
-    if (auto why = complaint_about_access(found); !why.empty())
+    if (auto why = complaint_about_access(found, acl_of(file)); !why.empty())
       return why;
   if (found.st_size > static_cast<off_t>(bytes_max))
     return "has more than " + std::to_string(bytes_max) + " bytes";
@@ -132,7 +167,7 @@ file_failure(std::string_view what, const std::string& path, std::string_view wh
   struct stat found{};
   if (file.get() < 0 || ::fstat(file.get(), &found) != 0)
     return detail::file_failure(what, path, std::generic_category().message(errno));
-  if (const auto why = detail::complaint_about(found, who, bytes_max); !why.empty())
+  if (const auto why = detail::complaint_about(file, found, who, bytes_max); !why.empty())
     return detail::file_failure(what, path, why);
 
   secret content{static_cast<std::size_t>(found.st_size)};

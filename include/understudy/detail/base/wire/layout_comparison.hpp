@@ -263,9 +263,19 @@ private:
     return false;
   }
 
+  [[nodiscard]] static bool is_retired(const layout_node& request) {
+    return request.full_name.starts_with("understudy::retired<");
+  }
+
   void compare_each(const items& before, const items& now, const place& at) {
     for (std::size_t i = 0; i < std::min(before.size(), now.size()); ++i) {
       const auto& name = now[i].name;
+      if (is_retired(*now[i].node))
+        continue;
+      if (is_retired(*before[i].node)) { // as after a rollback
+        note(false, at, '`' + name + "` has the place of a retired message");
+        continue;
+      }
       if (before[i].name != name && !before[i].name.empty() && !name.empty())
         note(false, at, '`' + before[i].name + "` is now `" + name + '`');
       const place within{at.type, name.empty() ? at.field : name, at.is_strict};

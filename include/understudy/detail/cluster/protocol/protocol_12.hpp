@@ -186,11 +186,13 @@ inline void unpack(survey_reply& m) {
   m.report = std::make_shared<const member_report>(std::move(r));
 }
 
-/// A failure travels as one text.
+/// A failure travels as one text. An old client would take an unknown code for no effect.
 inline void pack(answers& m) {
   for (auto& one : m.batch)
-    if (!one.result)
-      one.result.error().detail = old_texts::write_result(one.result.error());
+    if (auto* why = one.result ? nullptr : &one.result.error()) {
+      why->code = is_reply_lost(why->code) ? errc::reply_too_large : why->code;
+      why->detail = old_texts::write_result(*why);
+    }
 }
 
 inline void unpack(answers& m) {

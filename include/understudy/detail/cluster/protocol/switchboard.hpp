@@ -475,10 +475,10 @@ private:
   }
 
   void refuse_other_user(line_id id, line& l, instant now, switchboard_outbox& out) {
-    const failure why{errc::not_trusted,
-                      "without a cluster key, only the node's own user and root can connect a "
-                      "node: give all nodes a cluster key or certificates, or allow AF_NETLINK if "
-                      "a sandbox denies it"};
+    const failure why{
+        errc::not_trusted,
+        "without a cluster key, only the node's own user and root can connect a "
+        "node, if it can recognize them: give all nodes a cluster key or certificates"};
     l.end.refuse(why, refusal_force::verdict);
     end(id, l, why, now, out);
   }
@@ -509,7 +509,11 @@ private:
         out.refused.emplace_back(*l.dialed, why);
       lines_.complain(out, describe(l, roster_), why);
     }
+    const auto lost_before = out.lost.size();
+    const bool timed_out = why.code == errc::timed_out;
     close(id, l, now, out);
+    if (out.lost.size() > lost_before)
+      out.lost[lost_before].timed_out = timed_out;
   }
 
   void close(line_id id, line& l, instant now, switchboard_outbox& out) {

@@ -34,6 +34,7 @@ struct stored_reply {
     too_large = 2, ///< applied, but the reply was too large to store
     burnt = 3,     ///< never applied: used up by `settle`, or refused before protocol 13
     refused = 4,   ///< refused by the state machine, with a `wire::reason` in `reply`
+    purged = 5,    ///< applied, but a purge has deleted the reply; from protocol 13 on
   };
   kind what = kind::none;
   std::uint64_t command = 0; ///< digest of the command that had this number; 0: it was settled
@@ -54,6 +55,8 @@ struct stored_reply {
       return tl::unexpected{wire::decode_reason(errc::rejected, reply)};
     if (refused())
       return tl::unexpected{detail::old_texts::read_result(errc::rejected, reply.text())};
+    if (what == kind::purged)
+      return fail(errc::reply_purged);
     return fail(what == kind::too_large ? errc::reply_too_large : errc::not_applied);
   }
 
@@ -111,13 +114,13 @@ public:
   }
 
   /// Deletes the replies of the entries up to `through`, and all reasons. Their numbers stay used.
-  void purge(log_index through) {
+  void purge(log_index through, stored_reply::kind becomes) {
     for (auto& one : ring_) {
       if (one.reply.empty() || one.index > through)
         continue;
       stored_bytes_ -= std::exchange(one.reply, {}).size();
       if (one.what == stored_reply::kind::applied)
-        one.what = stored_reply::kind::too_large;
+        one.what = becomes;
     }
   }
 
@@ -136,8 +139,8 @@ public:
     *this = {};
     forget_below(below);
     for (auto& [number, stored] : kept) {
-      const bool known = stored.what >= stored_reply::kind::applied
-                         && stored.what <= stored_reply::kind::refused;
+      const bool known
+          = stored.what >= stored_reply::kind::applied && stored.what <= stored_reply::kind::purged;
       if (number < end_ || !fits(number) || !known)
         throw wire::malformed{"replies that no session can hold"};
       store(number, std::move(stored));

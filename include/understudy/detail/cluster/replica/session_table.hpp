@@ -139,10 +139,11 @@ public:
     return fail(errc::not_applied);
   }
 
-  /// Deletes the stored replies up to an index. A retry then fails with `reply_too_large`.
+  /// Deletes the stored replies up to an index. A retry then fails, and `is_reply_lost`.
   void purge(log_index through) {
+    using enum stored_reply::kind;
     for (auto& one : sessions_)
-      one.second.replies.purge(through);
+      one.second.replies.purge(through, protocol_ >= detail::reasons_since ? purged : too_large);
   }
 
   /// Opens the portable session `id`.

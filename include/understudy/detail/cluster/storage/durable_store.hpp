@@ -232,6 +232,7 @@ private:
                                                              space_)},
         streams_{layout.streams} {
     log_.leave(space_);
+    keeps_asides_ = !asides().empty(); // a snapshot may take this node past the next purge
   }
 
   static expected<durable_store> open_anyhow(std::unique_ptr<storage::directory> in,
@@ -280,14 +281,22 @@ private:
     return failed;
   }
 
+  /// Returns the folders with the logs of previous incarnations, or one empty name after an error.
+  [[nodiscard]] std::vector<std::string> asides() const {
+    auto names = in_->list();
+    if (!names)
+      return {""};
+    std::erase_if(*names,
+                  [](const auto& one) { return storage::aside_number(one).value_or(0) == 0; });
+    return std::move(*names);
+  }
+
   /// Begins a new segment, and removes the logs of previous incarnations. After `storage_full`, the
   /// next sync tries again.
   expected<void> purge() {
-    const auto names = in_->list();
-    keeps_asides_ = !names;
-    for (const auto& name : names.value_or(std::vector<std::string>{}))
-      if (storage::aside_number(name).value_or(0) > 0 && !in_->remove_subdirectory(name))
-        keeps_asides_ = true;
+    keeps_asides_ = false;
+    for (const auto& name : asides())
+      keeps_asides_ = name.empty() || !in_->remove_subdirectory(name) || keeps_asides_;
     return log_.purge().map([&] { purges_ = false; });
   }
 
@@ -390,7 +399,7 @@ private:
   std::shared_ptr<storage::snapshot_staging> staging_;
   bool streams_;
   bool purges_ = false;       ///< a purge waits for its new segment
-  bool keeps_asides_ = false; ///< the last purge could not remove an `aside-N/`
+  bool keeps_asides_ = false; ///< the directory may have an `aside-N/` from 1 on
   std::deque<held_up> waiting_;
   std::optional<ballot> vote_;
   std::optional<failure> broken_;

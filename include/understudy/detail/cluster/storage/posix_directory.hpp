@@ -37,6 +37,7 @@
 
 #ifdef __linux__
 #include <linux/magic.h>
+#include <sys/ioctl.h>
 #include <sys/vfs.h>
 #endif
 
@@ -79,6 +80,16 @@ template <class Call> auto patiently(Call call) {
          && std::ranges::count(file_systems, static_cast<std::uint32_t>(found.f_type)) > 0;
 }
 #endif
+
+/// Makes btrfs overwrite the blocks of an empty file in place, as `chattr +C` does. Otherwise an
+/// allocation secures only the first write to each block.
+inline void forbid_copy_on_write([[maybe_unused]] const descriptor& file) {
+#ifdef __linux__
+  // FS_IOC_SETFLAGS and FS_NOCOW_FL, whose header conflicts with <sys/mount.h>.
+  if (int flags = 0x80'0000; is_on(file, {BTRFS_SUPER_MAGIC}))
+    ::ioctl(file.get(), _IOW('f', 2, long), &flags);
+#endif
+}
 
 /// Returns true if the file is known to need no new space when a block is written again.
 [[nodiscard]] inline bool overwrites_in_place([[maybe_unused]] const descriptor& file) {
@@ -407,6 +418,8 @@ public:
         ::openat(directory_.get(), at.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
     if (!opened && errno == ENOENT && at.find('/') == at.npos) // as on a full disk, nothing is lost
       return fail(errc::storage_full, path_ + ": the directory was removed");
+    if (opened)
+      detail::forbid_copy_on_write(opened);
     return made(std::move(opened), "create", at);
   }
 

@@ -58,9 +58,12 @@ public:
     auto opened = exists ? in.open(mark_name) : in.create(mark_name);
     if (!opened)
       return tl::unexpected<failure>{opened.error()};
-    // Reserves the space now, so that recording works on a full disk.
-    if (auto done = (*opened)->allocate(offsets.back() + file_header::size_bytes); !done)
-      return tl::unexpected<failure>{done.error()};
+    // Reserves the space now, so that recording works on a full disk. A full XFS refuses even to
+    // allocate the space that a file has.
+    if (const auto size = offsets.back() + file_header::size_bytes;
+        (*opened)->size().value_or(0) < size)
+      if (auto done = (*opened)->allocate(size); !done)
+        return tl::unexpected<failure>{done.error()};
     const auto last = newest(**opened, owner);
     if (!last)
       return tl::unexpected<failure>{last.error()};

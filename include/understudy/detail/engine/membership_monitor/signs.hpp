@@ -14,6 +14,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace understudy {
@@ -53,11 +54,14 @@ public:
   void lost(const peer_lost& what, instant now) {
     if (what.gone)
       gone_.insert_or_assign(what.who, now);
+    if (what.timed_out && stops_of_ && find(*stops_of_, what.who))
+      timed_out_.insert(what.who);
   }
 
   /// Records a new connection to `who`. If that disproves an end, the same firewall may have caused
   /// the other ends too. So they are forgotten, and a process that has ended refuses again.
   void connected(member_id who) {
+    timed_out_.erase(who);
     if (gone_.contains(who))
       gone_.clear();
   }
@@ -104,6 +108,9 @@ public:
 
   /// Returns true if the member's process has ended, and nothing has disproved that.
   [[nodiscard]] bool has_ended(member_id who) const { return gone_.contains(who); }
+
+  /// Returns true if this node's own connection to the member has timed out, and it has no new one.
+  [[nodiscard]] bool has_timed_out(member_id who) const { return timed_out_.contains(who); }
 
   /// Returns the time of the last contact with a member of the newest roster; only on the leader.
   [[nodiscard]] instant last(member_id who) const {
@@ -183,6 +190,7 @@ private:
 
   void note_stops(const configuration_ptr& newest, instant now) {
     stops_of_ = newest;
+    std::erase_if(timed_out_, [&](member_id id) { return !find(*newest, id); });
     const auto before = std::exchange(stops_, {});
     for (const auto& m : newest->members)
       if (m.stopping)
@@ -215,6 +223,7 @@ private:
   std::map<member_id, instant> gone_ = {}; ///< `meet` drops non-members above `members_limit`
   configuration_ptr stops_of_ = nullptr;   ///< the configuration whose marks are in `stops_`
   std::map<member_id, instant> stops_ = {};
+  std::set<member_id> timed_out_ = {};
 };
 
 } // namespace understudy

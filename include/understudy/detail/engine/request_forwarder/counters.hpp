@@ -10,9 +10,10 @@ namespace understudy {
 
 /// Statistics of a forwarder. Calls that another node forwarded count only at that node.
 struct call_counters {
-  std::uint64_t taken = 0;           ///< calls of the application and of clients, without watchers
-  error_counts refused = {};         ///< calls that ended with an error
-  error_counts retried = {};         ///< failed attempts after which the call stayed open
+  std::uint64_t taken = 0;   ///< calls of the application and of clients, without watchers
+  std::uint64_t asked = 0;   ///< the commands and queries among them, without polls and renewals
+  error_counts refused = {}; ///< calls that ended with an error
+  error_counts retried = {}; ///< failed attempts after which the call stayed open
   std::uint64_t reads_local = 0;     ///< linearizable queries that ran here while another node led
   std::uint64_t reads_forwarded = 0; ///< linearizable queries that the leader ran for this node
   std::uint64_t copies = 0;          ///< repeated commands that this leader has kept out of its log

@@ -362,10 +362,12 @@ private:
       if (auto why = complaint(*written, c.from); why.code != errc::none)
         return calls_.refuse(c, std::move(why));
     const auto* asked = std::get_if<query>(&c.body);
-    calls_.counters().taken += c.from.is_last_hop() || c.from.is_relayed()
-                                       || (asked && asked->kind == query_kind::watch)
-                                   ? 0
-                                   : 1;
+    if (!c.from.is_last_hop() && !c.from.is_relayed()
+        && !(asked && asked->kind == query_kind::watch)) {
+      ++calls_.counters().taken;
+      if ((asked || std::holds_alternative<command>(c.body)) && !detail::goes_first(c.lane))
+        ++calls_.counters().asked;
+    }
     if (asked && asked->consistency != consistency::linearizable)
       return take_local_query(std::move(c), now, out);
     if (c.from.is_last_hop() && !view().leads)

@@ -93,8 +93,7 @@ public:
   /// Takes a command whose caller has its result.
   void close(const command& c, errc code) {
     numbers.close(c, is_uncertain(code));
-    const bool may_be_applied
-        = code == errc::none || is_uncertain(code) || code == errc::reply_too_large;
+    const bool may_be_applied = code == errc::none || is_uncertain(code) || is_reply_lost(code);
     if (may_be_applied && (c.session != last_effect_.first || c.number > last_effect_.second))
       last_effect_ = {c.session, c.number};
   }
@@ -115,7 +114,7 @@ private:
   /// Only these codes prove that no late copy can still be applied.
   void end_settling(const settle& gap, errc code) {
     --gaps_open_;
-    if (code == errc::none || code == errc::not_applied || code == errc::reply_too_large)
+    if (code == errc::none || code == errc::not_applied || is_reply_lost(code))
       numbers.close({.session = gap.session, .number = gap.number});
   }
 

@@ -78,6 +78,7 @@ private:
                                                      : &reconcile_counters::applied_after;
     switch (e.result.error().code) {
     case errc::reply_too_large:
+    case errc::reply_purged:
       return e.settling ? &reconcile_counters::applied_before : &reconcile_counters::applied_after;
     case errc::already_answered:
     case errc::outcome_unknown:

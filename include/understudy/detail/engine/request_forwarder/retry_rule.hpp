@@ -72,6 +72,7 @@ enum class attempt_meaning : std::uint8_t {
   case errc::already_answered:
   case errc::not_applied:
   case errc::reply_too_large:
+  case errc::reply_purged:
   case errc::stale:
   case errc::settings_differ:
   case errc::storage_missing:

@@ -177,7 +177,7 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
   };
   auto got = ask();
   // A purge empties the answers that are not read yet. The journal still has the whole outcome.
-  if (!got && (got.error().code == errc::reply_too_large || got.error().detail.empty()))
+  if (!got && (is_reply_lost(got.error().code) || got.error().detail.empty()))
     got = ask();
   if (got || had_no_effect(got.error().code))
     return got;

@@ -171,7 +171,7 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
                                  interval timeout, result_taker<bytes> then, std::string key,
                                  const understudy::detail::kind_outline* types,
                                  understudy::detail::http_caller http, bool is_plain_send,
-                                 std::string caller_name) {
+                                 understudy::detail::admitted_caller from) {
   if (!what && wire::detail::has_skipped_layers)
     by.sending.post([](sender_actor& in) { in.sender.renew_records(in.clock().now()); });
   if (!what)
@@ -179,13 +179,13 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
   if (auto why = key.empty() ? refusal_in_handler(what->to) : std::nullopt)
     return then(tl::unexpected{std::move(*why)});
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
-                   http = std::move(http), is_plain_send, caller_name = std::move(caller_name),
+                   http = std::move(http), is_plain_send, from = std::move(from),
                    types = by.source.first->accepts_types() ? nullptr : types,
                    guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.follow_switch(letter.body.version);
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
                   std::move(guarded), std::move(key), types, std::move(http), is_plain_send,
-                  std::move(caller_name));
+                  std::move(from));
   });
 }
 

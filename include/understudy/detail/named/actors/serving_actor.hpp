@@ -258,8 +258,9 @@ private:
     };
     const auto sent = understudy::detail::dispatch<void>(
         typename K::messages{}, message.view(), "message", understudy::detail::any_fields, request);
-    if (!sent)
-      end_with(mail::ending::crashed, sent.error().detail);
+    if (!sent) // only a retired message is rejected
+      end_with(sent.error().code == errc::rejected ? mail::ending::refused : mail::ending::crashed,
+               sent.error().detail);
   }
 };
 

@@ -121,6 +121,7 @@ public:
     if (!what)
       return tl::unexpected{std::move(what.error())};
     settle();
+    what->by.caller = caller_;
     return await([&](auto then) { begin_read(std::move(*what), then); });
   }
 
@@ -222,7 +223,7 @@ private:
       return then(tl::unexpected{std::move(what.error())});
     sender_.add(std::move(*what), wants_answer,
                 end_of_wait(actors_.now(), context_.options.timeout), std::move(then),
-                std::string{key.value_or("")}, nullptr, {}, false, std::move(caller_name));
+                std::string{key.value_or("")}, nullptr, {}, false, {std::move(caller_name)});
   }
 
   void begin_read(name_query what, result_taker<bytes> then) {

@@ -43,6 +43,7 @@ struct asker {
   attempt of = {};         ///< without a token: the request does not come from a handler
   std::uint32_t count = 0; ///< of the attempt's earlier requests to this target
   std::optional<std::string> caller = {}; ///< from version 6 on: see `named::caller`
+  bool has_token = false; ///< from version 7 on: that caller has a token of the port
 
   /// Version 6 has stored a caller as the name of an attempt with a token that no slot has.
   template <class Archive> void serialize(Archive& archive) {
@@ -54,6 +55,7 @@ struct asker {
     if constexpr (Archive::is_loading::value)
       if (of.token == of_caller)
         caller = of.name;
+    understudy::detail::added_in_protocol<13>(archive, has_token);
   }
 };
 
@@ -108,6 +110,20 @@ struct drop_replies {
   /// Also deletes the answers up to this number. Their callers need a moment to read them first.
   std::uint64_t answers_through = 0;
   template <class Archive> void serialize(Archive& archive) { archive(from, answers_through); }
+};
+
+/// A `drop_replies` for the keys of one caller, and for those at names without a state.
+struct drop_replies_of {
+  static constexpr structure_version since{7};
+  struct reply {
+    std::uint64_t rest = 0;
+    std::uint64_t kept = 0; ///< replies in this batch
+    template <class Archive> void serialize(Archive& archive) { archive(rest, kept); }
+  };
+
+  std::string caller = {};
+  std::uint64_t from = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(caller, from); }
 };
 
 // -- changes --------------------------------------------------------------------------------------

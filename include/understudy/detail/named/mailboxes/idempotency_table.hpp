@@ -6,6 +6,7 @@
 
 #include <understudy/core/cow_map.hpp>
 #include <understudy/detail/named/mailboxes/caller_requests.hpp>
+#include <understudy/detail/named/mailboxes/owned_keys.hpp>
 #include <understudy/structures/deadline_index.hpp>
 
 #include <chrono>
@@ -53,6 +54,12 @@ public:
     return bytes_ > limits_.bytes_max ? bytes_ - limits_.bytes_max : 0;
   }
 
+  /// Returns the bytes of all keys of the customer that owns `which`, or 0.
+  [[nodiscard]] std::uint64_t bytes_of_owner(const key& which) const {
+    const auto* found = by_customer_.find_value(owned_keys::customer_in(which.second));
+    return found ? *found : 0;
+  }
+
   [[nodiscard]] bool empty() const { return records_.empty(); }
   [[nodiscard]] const record* find(const key& which) const { return records_.find_value(which); }
 
@@ -62,9 +69,9 @@ public:
   /// Returns null unless `is_open(id)`.
   [[nodiscard]] const key* key_of(mail::message_number id) const { return open_.find_value(id); }
 
-  /// Returns the lowest key whose name is not below `from`.
-  [[nodiscard]] std::optional<key> next(const mail::address& from) const {
-    const auto found = records_.lower_bound({from, {}});
+  /// Returns the lowest key that is not below this name and text.
+  [[nodiscard]] std::optional<key> next(const mail::address& from, std::string text = {}) const {
+    const auto found = records_.lower_bound({from, std::move(text)});
     return found != records_.end() ? std::optional{found->first} : std::nullopt;
   }
 
@@ -78,7 +85,7 @@ public:
     auto& all = records_.at(which).waiting;
     all.push_back(added);
     if (all.size() <= mail::repetitions_max) {
-      bytes_ += repetition_bytes;
+      resize(which, 0, repetition_bytes);
       return std::nullopt;
     }
     const auto oldest = all.front();
@@ -91,7 +98,7 @@ public:
     if (!which)
       return {};
     auto all = std::exchange(records_.at(*which).waiting, {});
-    bytes_ -= repetition_bytes * all.size();
+    resize(*which, repetition_bytes * all.size(), 0);
     return all;
   }
 
@@ -103,7 +110,7 @@ public:
     auto& one = records_.at(*which);
     one.ended = now;
     one.end = how;
-    bytes_ += how.size();
+    resize(*which, 0, how.size());
     ends_.move(*which, std::nullopt, now);
     open_.erase(id);
   }
@@ -116,27 +123,44 @@ public:
 
   void erase(const key& which) {
     const auto& one = *find(which);
-    bytes_ -= size_of(which, one);
+    resize(which, size_of(which, one), 0);
     ends_.move(which, one.ended, std::nullopt);
     open_.erase(one.id);
     records_.erase(which);
   }
 
-  /// Deletes the replies of a batch of keys, from the end time `from` on. Returns the time of the
-  /// next key, or 0. A batch ends only between two times.
-  std::uint64_t drop_replies(std::uint64_t from) {
+  /// Returns a batch of the keys whose messages have ended, from the time `from` on. Sets `from` to
+  /// the time of the next key, or to 0. A batch ends only between two times.
+  [[nodiscard]] std::vector<key> ended_from(std::uint64_t& from) const {
     const auto& all = ends_.order();
-    log_time last{interval{static_cast<interval::rep>(std::min<std::uint64_t>(from, INT64_MAX))}};
-    std::size_t count = 0;
+    const auto start = std::min<std::uint64_t>(std::exchange(from, 0), INT64_MAX);
+    log_time last{interval{static_cast<interval::rep>(start)}};
+    std::vector<key> batch;
     for (auto next = all.lower_bound({last, {}}); next != all.end(); last = (next++)->first) {
-      if (++count > 8 * mail::batch_max && next->first > last)
-        return static_cast<std::uint64_t>(next->first.since_founding.count());
-      if (const auto end = find(next->second)->end; end.size() > 0) {
-        records_.at(next->second).end = end.dropped();
-        bytes_ -= end.size();
+      if (batch.size() >= 8 * mail::batch_max && next->first > last) {
+        from = static_cast<std::uint64_t>(next->first.since_founding.count());
+        break;
       }
+      batch.push_back(next->second);
     }
-    return 0;
+    return batch;
+  }
+
+  void drop_reply(const key& which) {
+    if (const auto end = find(which)->end; end.size() > 0) {
+      records_.at(which).end = end.dropped();
+      resize(which, end.size(), 0);
+    }
+  }
+
+  /// Replaces the name of a caller in a key with its hash.
+  void hide_caller(key& which) {
+    key next{which.first, owned_keys::hashed(which.second)};
+    if (next == which || find(next))
+      return;
+    auto moved = *find(which);
+    erase(std::exchange(which, next));
+    add(std::move(next), std::move(moved));
   }
 
   /// Rounds up, so that a stream of keys needs few ticks.
@@ -166,8 +190,15 @@ private:
     return size_of(which) + one.end.size() + repetition_bytes * one.waiting.size();
   }
 
+  void resize(const key& which, std::uint64_t before, std::uint64_t after) {
+    bytes_ += after - before;
+    if (const auto owner = owned_keys::customer_in(which.second);
+        !owner.empty() && before != after && (by_customer_[owner] += after - before) == 0)
+      by_customer_.erase(owner);
+  }
+
   void count(const key& which, const record& added) {
-    bytes_ += size_of(which, added);
+    resize(which, 0, size_of(which, added));
     if (added.ended)
       ends_.move(which, std::nullopt, added.ended);
     else
@@ -180,6 +211,7 @@ private:
   // Derived from the records.
   cow_map<mail::message_number, key> open_;
   deadline_index<key> ends_;
+  cow_map<std::string, std::uint64_t> by_customer_; ///< the bytes for each hash
   std::uint64_t bytes_ = 0;
 };
 

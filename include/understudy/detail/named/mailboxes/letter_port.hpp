@@ -29,6 +29,11 @@ struct node_body;
 
 namespace detail {
 
+struct admitted_caller {
+  std::string name = {};  ///< see `named::caller`
+  bool has_token = false; ///< needs protocol version 13
+};
+
 struct encoded_letter {
   std::string to = {}; ///< `KIND/NAME`
   bytes body = {};
@@ -39,7 +44,7 @@ struct encoded_letter {
   std::string key = {}; ///< empty: the message has no idempotency key
   const kind_outline* types = nullptr;
   http_caller http = {};
-  std::string caller = {}; ///< see `named::caller`
+  admitted_caller caller = {};
 };
 
 struct name_query {
@@ -50,7 +55,11 @@ struct name_query {
   std::vector<std::uint64_t> known = {}; ///< the tags of the replies that the caller has
   interval wait{0};                      ///< maximum time to wait for another reply
   const kind_outline* types = nullptr;
+  asked_by by = {};
 };
+
+/// Makes the `name_query` of a kind. named/named_client.hpp defines it.
+template <class Kind> struct kind_queries;
 
 struct name_reply {
   std::optional<bytes> body = {}; ///< none: the caller has this reply

@@ -75,6 +75,7 @@ template <class = void> struct lazy_mail_store {
   std::uint32_t version_of_old_requests = 1;
 
   std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
+  cow_map<std::string, std::uint64_t> states_by_kind; ///< derived from `states`
   /// See `mail::list_void_results`. No snapshot has them, so no command may depend on them.
   cow_map<std::pair<log_index, mail::turn_number>, mail::list_void_results::item> void_results;
 
@@ -163,12 +164,20 @@ template <class = void> struct lazy_mail_store {
     const auto* before = is_new ? nullptr : &place->second;
     state_bytes = state_bytes - size_of(name, before) + size_of(name, next);
     large_states = large_states - is_large(before) + is_large(next);
+    if ((before != nullptr) != (next != nullptr))
+      count_name(name, next != nullptr);
     if (next)
       place->second = *next;
     else
       states.erase(place);
     if (format >= 3)
       changes.add(name, at.index);
+  }
+
+  void count_name(const mail::address& name, bool is_new) {
+    const auto kind = name.substr(0, name.find('/'));
+    if (auto& count = states_by_kind[kind]; (is_new ? ++count : --count) == 0)
+      states_by_kind.erase(kind);
   }
 
   void count_large_states() {
@@ -394,6 +403,9 @@ template <class = void> struct lazy_mail_store {
         format = marked & mark_of(one) ? one : format;
       messages.use_format(format);
       count_large_states();
+      states_by_kind.clear();
+      for (const auto& one : std::as_const(states))
+        count_name(one.first, true);
     }
   }
 };

@@ -47,6 +47,12 @@ public:
     template <class Archive> void serialize(Archive& archive) { archive(token, count); }
   };
 
+  /// The messages of one caller of the hook, at all names.
+  struct holding {
+    std::uint64_t messages = 0;
+    std::uint64_t bytes = 0;
+  };
+
   using timer_name = std::pair<address, std::string>; ///< the actor and the key
 
   /// Takes the version of `mailboxes`.
@@ -55,6 +61,8 @@ public:
   /// Returns the first message of each mailbox. A host finds its new work at the end.
   [[nodiscard]] const cow_map<turn_number, stored_message>& first() const { return first_; }
   [[nodiscard]] const cow_map<message_number, aside_message>& aside() const { return aside_; }
+
+  [[nodiscard]] const cow_map<address, mailbox>& boxes() const { return boxes_; }
 
   /// Returns the turns of the first messages, by their arrival. Paused names are left out.
   [[nodiscard]] const cow_set<std::pair<log_time, turn_number>>& arrivals() const {
@@ -106,6 +114,11 @@ public:
   [[nodiscard]] mailbox mailbox_of(const address& name) const {
     const auto* found = boxes_.find_value(name);
     return found ? *found : mailbox{};
+  }
+
+  [[nodiscard]] holding held_by(const std::string& caller) const {
+    const auto* found = by_caller_.find_value(caller);
+    return found ? *found : holding{};
   }
 
   /// Returns true if the mailbox has `most` messages or more. That rarely needs a search.
@@ -641,6 +654,10 @@ private:
 
   void count(const stored_message& added, std::uint64_t place = 0) {
     bytes_ += added.size();
+    if (!added.caller_name.empty()) {
+      auto& own = by_caller_[added.caller_name];
+      own = {own.messages + 1, own.bytes + added.size()};
+    }
     if (added.is_spent)
       require(spent_ticks_.try_emplace({{added.what.to, added.timer}, added.id}, place).second);
     else if (!added.timer.empty())
@@ -653,6 +670,11 @@ private:
 
   void discount(const stored_message& removed) {
     bytes_ -= removed.size();
+    if (!removed.caller_name.empty()) {
+      auto& own = by_caller_.at(removed.caller_name);
+      if (own = {own.messages - 1, own.bytes - removed.size()}; own.messages == 0)
+        by_caller_.erase(removed.caller_name);
+    }
     if (removed.is_spent)
       spent_ticks_.erase({{removed.what.to, removed.timer}, removed.id});
     else if (!removed.timer.empty())
@@ -716,6 +738,7 @@ private:
   cow_map<std::uint64_t, address> presses_;
   deadline_index<turn_number> resumptions_;
   cow_set<message_number> need_space_;
+  cow_map<std::string, holding> by_caller_;
   std::uint64_t bytes_ = 0;
 };
 

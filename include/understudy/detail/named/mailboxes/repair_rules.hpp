@@ -8,11 +8,15 @@
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/detail/named/mailboxes/name_rules.hpp>
+#include <understudy/structures/mailboxes/kind.hpp>
 #include <understudy/structures/mailboxes/repair_requests.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <ranges>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -159,6 +163,22 @@ inline mail::cancel_timers::reply apply_cancel(mail_store& in, const mail::cance
   return done;
 }
 
+/// Deletes the replies of a batch of keys: all, or only those of `caller` and of erased actors.
+inline mail::drop_replies_of::reply drop_key_replies(mail_store& in, std::uint64_t from,
+                                                     const std::string* caller = nullptr) {
+  mail::drop_replies_of::reply done{from};
+  const auto hash = caller ? owned_keys::hash_of(*caller) : "";
+  for (auto& which : in.keys.ended_from(done.rest)) {
+    if (in.format >= 7)
+      in.keys.hide_caller(which);
+    if (!caller || owned_keys::belongs_to(which.second, hash) || !in.states.contains(which.first))
+      in.keys.drop_reply(which);
+    else if (in.keys.find(which)->end.size() > 0)
+      ++done.kept;
+  }
+  return done;
+}
+
 // -- searches -------------------------------------------------------------------------------------
 
 [[nodiscard]] inline mail::inspect_name::reply
@@ -186,6 +206,45 @@ find_delayed(const mail_store& in, const mail::list_delayed& q, log_time now) {
                               return !space.is_full();
                             });
   return page;
+}
+
+[[nodiscard]] inline mail::list_callers::reply find_callers(const mail_store& in,
+                                                            const mail::list_callers& q) {
+  refuse_if(check_range("the number of ids", q.ids.size(), 1, mail::batch_max));
+  const std::set<mail::message_number> ids{q.ids.begin(), q.ids.end()};
+  mail::list_callers::reply found;
+  const auto note = [&](const mail::stored_message& one) {
+    if (!one.caller_name.empty() && ids.contains(one.id))
+      found.items.push_back({one.id, one.caller_name});
+    return true;
+  };
+  for (const auto id : ids)
+    if (const auto* one = in.messages.aside().find_value(id))
+      note(one->message);
+  auto left = mail::batch_max;
+  in.messages.visit_mailbox(q.name, [&](const auto& one) { return note(one) && --left > 0; });
+  in.messages.visit_delayed(q.name, {ids.begin()->value - 1}, [&](const auto& one, log_time) {
+    return note(one) && one.id < *ids.rbegin();
+  });
+  return found;
+}
+
+[[nodiscard]] inline mail::count_kinds::reply count_by_kind(const mail_store& in) {
+  constexpr std::size_t visited_max = 100'000;
+  std::map<std::string_view, mail::count_kinds::item> all;
+  for (const auto& [kind, count] : in.states_by_kind | std::views::take(mail::batch_max))
+    all[kind].names = count;
+  for (const auto& [name, box] : in.messages.boxes() | std::views::take(visited_max))
+    all[mail::kind_in(name)].waiting += box.size;
+  for (const auto& [id, one] : in.messages.aside() | std::views::take(visited_max))
+    ++all[mail::kind_in(one.message.what.to)].set_aside;
+  for (const auto& one : in.messages.pauses().all())
+    ++all[mail::kind_in(one.first.name)].pauses;
+  mail::count_kinds::reply found{
+      .is_partial = std::max(in.messages.boxes().size(), in.messages.aside().size()) > visited_max};
+  for (const auto& [kind, counts] : all | std::views::take(mail::batch_max))
+    found.items.emplace_back(counts).kind = kind;
+  return found;
 }
 
 [[nodiscard]] inline mail::list_states::reply find_states(const mail_store& in,

@@ -23,6 +23,7 @@ struct arriving_message {
   mail::stored_message added;
   bool is_request = false; ///< its caller waits for the handler
   log_time deadline = {};  ///< the caller reads its answers until then
+  bool has_token = false;  ///< as in `mail::asker`
 };
 
 [[nodiscard]] inline expected<void> check_pauses(const mail_store& in,
@@ -40,10 +41,25 @@ struct arriving_message {
               .public_text = "the actor is paused"}};
 }
 
+/// A customer gets more only while it holds less than is left. So it can fill half of the space.
+[[nodiscard]] inline expected<void> check_share(const mail_store& in,
+                                                const arriving_message& what) {
+  if (in.format < 7 || what.has_token || what.added.caller_name.empty())
+    return {};
+  const auto own = in.messages.held_by(what.added.caller_name);
+  const auto most = in.limits.mailbox_max;
+  if (own.messages > 0
+      && (in.messages.is_full(what.added.what.to, most - std::min(own.messages, most / 2))
+          || in.total_bytes() + own.bytes > in.limits.bytes_max))
+    return fail_publicly(errc::overloaded, "too many messages of this caller are waiting");
+  return {};
+}
+
 inline expected<mail::message_number> accept_new(mail_store& in, arriving_message what,
                                                  const applied_at& at) {
-  return check_pauses(in, what).and_then(
-      [&] { return accept_message(in, std::move(what.added), at); });
+  return check_pauses(in, what).and_then([&] { return check_share(in, what); }).and_then([&] {
+    return accept_message(in, std::move(what.added), at);
+  });
 }
 
 /// Gives a repetition the outcome of the first message, now or at its end.
@@ -69,12 +85,39 @@ inline void answer_repetition(mail_store& in, idempotency_table& keys,
                                                    + " later repetitions wait for this message")));
 }
 
+/// Returns the key of an earlier message that `what` repeats, or else the key to store.
+///
+/// An update may introduce the hook, or remove it. So from version 7 on, the key of a caller with a
+/// token also matches the same key without a name. It never matches that of another name.
+[[nodiscard]] inline idempotency_table::key
+key_for(const mail_store& in, const arriving_message& what, const std::string& key) {
+  const auto& to = what.added.what.to;
+  const auto& caller = what.added.caller_name; // a key from HTTP cannot have a line feed
+  idempotency_table::key plain{to, caller.empty() ? key : caller + '\n' + key};
+  if (in.format < 7 || in.keys.find(plain))
+    return plain;
+  const auto end = plain.second.rfind('\n');
+  if (end == std::string::npos) {
+    const auto start = owned_keys::of_token(key);
+    const auto named = in.keys.next(to, start);
+    return named && named->first == to && named->second.starts_with(start) ? *named : plain;
+  }
+  const auto hash = owned_keys::hash_of(plain.second.substr(0, end));
+  const auto own = plain.second.substr(end + 1);
+  const idempotency_table::key of_customer{to, owned_keys::of_customer(hash, own)},
+      of_token{to, owned_keys::of_token(own, hash)}, unnamed{to, own};
+  if (in.keys.find(of_token))
+    return of_token;
+  if (!what.has_token || in.keys.find(of_customer))
+    return of_customer;
+  return in.keys.find(unnamed) ? unnamed : of_token;
+}
+
 inline expected<void> accept_keyed(mail_store& in, arriving_message what, const std::string& key,
                                    const applied_at& at) {
   if (auto bad = check_range("the size of the idempotency key", key.size(), 1, mail::key_bytes_max))
     return fail_publicly(errc::rejected, std::move(*bad));
-  const auto& caller = what.added.caller_name; // a key from HTTP cannot have a line feed
-  idempotency_table::key which{what.added.what.to, caller.empty() ? key : caller + '\n' + key};
+  auto which = key_for(in, what, key);
   const auto digest = digest_of(what.added.what.body.data.view());
   if (const auto* first = in.keys.find(which)) {
     if (first->digest != digest)
@@ -84,11 +127,14 @@ inline expected<void> accept_keyed(mail_store& in, arriving_message what, const 
     answer_repetition(in, in.keys, which, what, at);
     return {};
   }
-  if (const auto used = in.keys.usage();
-      used.bytes + idempotency_table::size_of(which) > used.limits.bytes_max)
+  const auto used = in.keys.usage();
+  if (used.bytes + idempotency_table::size_of(which) > used.limits.bytes_max)
     return fail_publicly(errc::overloaded, "the idempotency keys have reached their bytes_max of "
                                                + std::to_string(used.limits.bytes_max)
                                                + ": change it or keep with set_key_limits");
+  if (in.format >= 7 && in.keys.bytes_of_owner(which) > used.limits.bytes_max - used.bytes)
+    return fail_publicly(errc::overloaded,
+                         "the idempotency keys of this caller take more space than is left");
   return accept_new(in, std::move(what), at).map([&](mail::message_number id) {
     in.keys.add(std::move(which), {id, digest});
   });
@@ -187,11 +233,13 @@ accept_batch(mail_store& in, const mail::send& c, std::span<const std::string> k
     arriving_message what{{one.what, one.wants_answer ? c.caller : holder_id{}, one.request},
                           one.is_request(),
                           deadline};
-    if (i < askers.size() && in.format >= 6 && askers[i].caller)
+    if (i < askers.size() && in.format >= 6 && askers[i].caller) {
       what.added.caller_name = *askers[i].caller;
-    else if (i < askers.size() && askers[i].of.token.value != 0)
+      what.has_token = askers[i].has_token;
+    } else if (i < askers.size() && askers[i].of.token.value != 0) {
       return accept_inner(in, what, askers[i], i < terms.size() && terms[i] ? &*terms[i] : nullptr,
                           at);
+    }
     if (what.added.caller_name.size() > mail::caller_bytes_max)
       return fail_publicly(errc::rejected, "the name of the caller has more than "
                                                + std::to_string(mail::caller_bytes_max) + " bytes");

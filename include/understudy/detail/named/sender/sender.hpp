@@ -12,6 +12,7 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/detail/named/sender/attempt_journal.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 #include <understudy/detail/named/sender/name_windows.hpp>
@@ -79,7 +80,7 @@ public:
   void add(letter what, bool wants_answer, instant deadline, taker then, std::string key = {},
            const understudy::detail::kind_outline* types = nullptr,
            understudy::detail::http_caller http = {}, bool is_plain_send = false,
-           std::string caller_name = {}) {
+           understudy::detail::admitted_caller caller = {}) {
     if (auto bad
         = detail::check_range("the size of the idempotency key", key.size(), 0, key_bytes_max))
       return then(fail_publicly(errc::rejected, std::move(*bad)));
@@ -90,7 +91,7 @@ public:
       return then(fail_publicly(errc::overloaded, "this process has 64 MiB of open messages"));
     const bool is_request = wants_answer && !is_plain_send && what.delay == interval{0};
     open({std::move(what), wants_answer, is_request, deadline, std::move(then), std::move(key),
-          types, is_plain_send, std::move(caller_name)});
+          types, is_plain_send, std::move(caller)});
     arrived_.emplace_back(newest_, std::move(http));
   }
 
@@ -163,7 +164,7 @@ private:
     std::string key;
     const understudy::detail::kind_outline* types = nullptr;
     bool is_plain_send = false;
-    std::string caller_name = {};
+    understudy::detail::admitted_caller caller = {};
     std::unique_ptr<inner_part> inner = nullptr;
     bool is_awaited = false;   ///< its `send` has ended
     bool is_held = true;       ///< it waits for the window of its name
@@ -171,10 +172,10 @@ private:
     std::size_t bucket = digest_of(std::as_bytes(std::span{what.to})) % buckets;
 
     [[nodiscard]] bool has_key() const { return !key.empty() || inner; }
-    [[nodiscard]] bool has_asker() const { return inner || !caller_name.empty(); }
+    [[nodiscard]] bool has_asker() const { return inner || !caller.name.empty(); }
     [[nodiscard]] std::uint64_t size() const {
       const auto* by = inner ? &inner->by : nullptr;
-      return what.size() + key.size() + caller_name.size()
+      return what.size() + key.size() + caller.name.size()
              + (by ? by->of.name.size() + by->terms.size() : 0);
     }
   };
@@ -284,8 +285,9 @@ private:
       }
       if (one.has_asker()) {
         askers.resize(batch.items.size());
-        askers.back() = one.inner ? asker{one.inner->by.of, one.inner->by.count}
-                                  : asker{.caller = one.caller_name};
+        askers.back() = one.inner
+                            ? asker{one.inner->by.of, one.inner->by.count}
+                            : asker{.caller = one.caller.name, .has_token = one.caller.has_token};
       }
       if (one.inner) {
         terms.resize(batch.items.size());
@@ -402,8 +404,10 @@ private:
   void end(const answer& got) {
     if (got.error == errc::none)
       return end(ticket_of(got), got.body);
-    if (judge(got))
-      end(ticket_of(got), got.end().result());
+    if (!judge(got))
+      return;
+    // A purge stores the old code, because a client of 0.11.0 would misread the new one.
+    end(ticket_of(got), is_reply_lost(got.error) ? fail(errc::reply_purged) : got.end().result());
   }
 
   void end(ticket number, expected<bytes> how) {

@@ -35,9 +35,11 @@ public:
       state_ = guarded([&] { return opener_(stored_ ? &stored_->data : nullptr); });
       replies_.clear();
     }
-    const auto [found, is_new] = replies_.try_emplace(std::string{what.asked.body.text()});
+    const auto [found, is_new]
+        = replies_.try_emplace({std::string{what.asked.body.text()},
+                                state_ && state_->reads_caller ? what.by.caller : std::string{}});
     if (is_new)
-      found->second = reply_to(what.asked.body);
+      found->second = reply_to(what.asked.body, what.by);
     return found->second;
   }
 
@@ -53,17 +55,18 @@ private:
     }
   }
 
-  [[nodiscard]] expected<tagged_reply> reply_to(const bytes& asked) const {
+  [[nodiscard]] expected<tagged_reply> reply_to(const bytes& asked, const asked_by& by) const {
     if (!state_)
       return tl::unexpected{state_.error()};
-    const auto got = guarded([&] { return (*state_)(asked); });
+    const auto got = guarded([&] { return state_->answer(asked, by); });
     return got.map([](const bytes& body) { return tagged_reply{body, digest_of(body.view())}; });
   }
 
   const std::optional<mail::payload>& stored_;
   understudy::detail::state_answerer opener_ = nullptr;
   expected<understudy::detail::opened_state> state_;
-  std::map<std::string, expected<tagged_reply>> replies_; ///< by the bytes of the query
+  /// By the bytes of the query, and by the caller if the kind reads that.
+  std::map<std::pair<std::string, std::string>, expected<tagged_reply>> replies_;
 };
 
 } // namespace understudy::structures::detail

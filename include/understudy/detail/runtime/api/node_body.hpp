@@ -95,7 +95,8 @@ struct node_body : std::enable_shared_from_this<node_body> {
 
   [[nodiscard]] std::shared_ptr<detail::view_shelf> views() const;
   void wake_replica() const;
-  void note_service(bool draining, const failure& application_problem) const;
+  void note_service(bool draining, const failure& application_problem,
+                    const std::string& token_problem) const;
   /// Replaces the remarks of one host of named actors in the status.
   void note_host(const void* host, std::vector<std::string> remarks, bool has_one_version) const;
   /// Reports that the number of slots of one host of named actors has changed.

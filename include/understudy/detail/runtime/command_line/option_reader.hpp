@@ -49,10 +49,12 @@ public:
     using enum option_kind;
     config_ = &config;
     declare_options(table, config);
-    for (const auto& one : {program_option{"config", {}, "read this TOML file", "FILE"},
-                            {"config-file", {}, "read this file, which has CAF's syntax", "FILE"},
-                            {"help", {}, "print this help; --long-help adds CAF's options"},
-                            {"version", {}, "print the version"}})
+    for (const auto& one :
+         {program_option{"config", {}, "read this TOML file", "FILE"},
+          {"config-file", {}, "read this file, which has CAF's syntax", "FILE"},
+          {"print-option", {}, "print the value that this option is given", "NAME"},
+          {"help", {}, "print this help; --long-help adds CAF's options"},
+          {"version", {}, "print the version"}})
       table.rows.push_back({one, "The program", "", one.value_name.empty() ? flag : text});
     add_declared(config, table);
     const texts words(argv, argv + argc);
@@ -70,6 +72,8 @@ public:
     read_group(config, preset);
     for (const auto& one : for_caf_)
       pass_to_caf(one);
+    if (!printed_.empty())
+      return print_option();
     if (!caf::get_or(config, "long-help", false) && !caf::get_or(config, "dump-config", false))
       return {};
     if (apply(); !errors.empty())
@@ -130,6 +134,19 @@ private:
   static void note(texts& in, const config_setting& what, const std::string& text) {
     if (in.size() < errors_max)
       in.push_back(what.place + ": " + text);
+  }
+
+  /// Prints one line for each value that the command line or a file gives to the option.
+  [[nodiscard]] expected<void> print_option() {
+    const auto* row = table.find(printed_);
+    if (!row)
+      refuse({}, "--print-option: unknown option " + in_quotes(printed_) + table.hint(printed_));
+    if (!errors.empty())
+      return one_failure(errors);
+    if (const auto found = written.find(row); found != written.end())
+      for (const auto& value : found->second.values.value_or(texts{}))
+        std::cout << value << '\n' << std::flush;
+    return fail(errc::stopped, "the program has only printed a text");
   }
 
   void run_caf() {
@@ -230,6 +247,8 @@ private:
       for_caf_.push_back({row->key, texts{given.raw}});
     else if (row->has_variable())
       record(*row, given, source::command_line);
+    else if (name == "print-option")
+      printed_ = given.raw;
     else if (name == "version")
       return version + '\n';
     else if (const auto program = words[0].substr(words[0].rfind('/') + 1); name == "help")
@@ -336,6 +355,7 @@ private:
   caf::actor_system_config* config_ = nullptr;      ///< null: CAF has parsed the command line
   std::vector<std::pair<std::string, bool>> files_; ///< each with true if it has CAF's syntax
   std::vector<config_setting> for_caf_;
+  std::string printed_; ///< the value of `--print-option`
   std::size_t hints_ = 0;
 };
 

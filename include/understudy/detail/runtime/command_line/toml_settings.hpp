@@ -17,6 +17,24 @@
 
 namespace understudy::detail {
 
+#if TOML11_VERSION_MAJOR < 4
+/// toml11 3 reads the last item of an empty list if a later key continues the list's key. With this
+/// list it finds an item that is no table, and reports the later key.
+template <class Item> struct toml_list : std::vector<Item> {
+  using std::vector<Item>::vector;
+  Item& back() { return this->empty() ? this->emplace_back() : *this->rbegin(); }
+};
+using toml_value = toml::basic_value<toml::discard_comments, std::unordered_map, toml_list>;
+[[nodiscard]] inline toml_value parse_toml(std::istream& in, const std::string& path) {
+  return toml::parse<toml::discard_comments, std::unordered_map, toml_list>(in, path);
+}
+#else
+using toml_value = toml::value;
+[[nodiscard]] inline toml_value parse_toml(std::istream& in, const std::string& path) {
+  return toml::parse(in, path);
+}
+#endif
+
 /// Returns the line of a value or an error. Debian 12 has toml11 3, and later releases have 4.
 [[nodiscard]] std::size_t toml_line(const auto& of) {
   if constexpr (requires { of.errors(); })
@@ -48,7 +66,7 @@ namespace understudy::detail {
 }
 
 /// Appends a value or a list to a setting. Returns false for a list that contains a table.
-[[nodiscard]] inline bool add_toml_value(const toml::value& value, const texts& lines,
+[[nodiscard]] inline bool add_toml_value(const toml_value& value, const texts& lines,
                                          config_setting& to) {
   if (value.is_table())
     return false;
@@ -75,23 +93,20 @@ namespace understudy::detail {
 [[nodiscard]] inline expected<std::vector<config_setting>> toml_settings(const std::string& text,
                                                                          const std::string& path) {
   const auto place = [&](std::size_t line) { return path + ':' + std::to_string(line); };
-  constexpr std::size_t marks_max = 500; // far more overflow the stack of toml11, or take minutes
-  bool is_comment = false; // or behind a # in quotes, so brackets and dots still count
-  for (std::size_t line = 1, dots = 0, keys = 0, brackets = 0; const char c : text) {
-    line += c == '\n' ? 1 : 0;
-    is_comment = c == '#' || (is_comment && c != '\n');
-    dots = c == '\n' || c == ',' ? 0 : dots + (c == '.' ? 1 : 0);
-    keys += c == '=' && !is_comment ? 1 : 0;
-    if (brackets += c == '[' || c == '{' ? 1 : 0; std::max({dots, keys, brackets}) > marks_max)
+  // toml11 takes quadratic time, and each bracket or dot can be one more level on the stack.
+  for (std::size_t line = 1, bytes = 0, dots = 0, brackets = 0; const char c : text) {
+    dots += c == '.' ? 1 : 0;
+    brackets += c == '[' || c == '{' ? 1 : 0;
+    if (++bytes > 32 * 1024 || dots > 1'000 || brackets > 200)
       return fail(errc::invalid_option,
-                  place(line)
-                      + ": a file may have 500 keys and 500 opening brackets, and a key 500 dots");
+                  place(line) + ": a file may have 32 KiB, 1,000 dots and 200 opening brackets");
+    line += c == '\n' ? 1 : 0;
   }
   const auto lines = text | std::views::split('\n') | std::ranges::to<texts>();
-  toml::value file;
+  toml_value file;
   try {
     std::istringstream in{text};
-    file = toml::parse(in, path);
+    file = parse_toml(in, path);
   } catch (const toml::syntax_error& why) {
     std::string_view reason = why.what();
     const auto line = toml_line(why);
@@ -101,7 +116,7 @@ namespace understudy::detail {
                                           + "; write TOML, with quotes around each text and time");
   }
   std::multimap<std::size_t, config_setting> by_line;
-  for (std::vector<std::pair<std::string, const toml::value*>> open{{"", &file}}; !open.empty();) {
+  for (std::vector<std::pair<std::string, const toml_value*>> open{{"", &file}}; !open.empty();) {
     const auto [group, table] = std::move(open.back());
     open.pop_back();
     for (const auto& [name, value] : table->as_table()) {

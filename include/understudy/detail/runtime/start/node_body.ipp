@@ -140,10 +140,12 @@ UNDERSTUDY_SEAM contact node_body::address() const {
   return {now->shared->self, now->shared->address};
 }
 
-UNDERSTUDY_SEAM void node_body::note_service(bool draining, const failure& problem) const {
+UNDERSTUDY_SEAM void node_body::note_service(bool draining, const failure& problem,
+                                             const std::string& token_problem) const {
   shared->board.update([&](status_notes& notes) {
     notes.draining = draining;
     notes.application_problem = problem;
+    notes.token_problem = token_problem;
   });
 }
 

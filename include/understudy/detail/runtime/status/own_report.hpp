@@ -29,7 +29,7 @@ namespace detail {
   if (state == readiness::ready && progress.empty())
     return now.measures.core.snapshot_failures > 0
                ? understudy::detail::cut_text(now.obstacle.detail, 500)
-               : "";
+               : understudy::detail::cut_text(now.token_problem, 500);
   if (state == readiness::failed)
     return understudy::detail::cut_text(now.trouble.detail, 500);
   if (state == readiness::stopping)
@@ -64,7 +64,7 @@ namespace detail {
                        .problem = problem_of(status),
                        .why_not_voter = status.why_not_voter,
                        .pages = status.pages,
-                       .requests = status.measures.calls.taken,
+                       .requests = status.measures.calls.asked,
                        .commits = status.measures.core.commit_latency.count(),
                        .commit_seconds = status.measures.core.commit_latency.sum_seconds};
   for (const auto& one : status.remarks)

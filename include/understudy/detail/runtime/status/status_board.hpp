@@ -37,6 +37,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -95,6 +96,20 @@ struct status_notes {
   bool sees_election = false;        ///< as in `puller`
   std::size_t named_slots = 0;       ///< of all hosts of named actors at this node
   failure refusal = {};              ///< as in `membership_status`
+  std::string token_problem = {};
+  std::map<member_id, member> former = {}; ///< those in `departed` that this process has known
+
+  void take(const core_view& next) {
+    if (const auto &before = core.committed.content, &now = next.committed.content;
+        before && now && before != now && before->departed != now->departed) {
+      auto known = std::exchange(former, {});
+      for (const auto& one : before->members)
+        known[one.id] = one;
+      for (const auto& one : now->departed)
+        former.insert(known.extract(one.who));
+    }
+    core = next;
+  }
 };
 
 namespace detail {
@@ -203,6 +218,17 @@ inline void add_update(node_status& s, const status_notes& notes) {
     s.remarks.insert(s.remarks.end(), some.begin(), some.end());
 }
 
+/// Adds the newest former members that may have left a directory behind.
+inline void add_former_members(node_status& s, const status_notes& notes) {
+  constexpr std::size_t listed_max = 20;
+  const auto& roster = *notes.core.committed.content;
+  for (const auto& one : roster.departed | std::views::reverse | std::views::take(listed_max))
+    if (const auto found = notes.former.find(one.who); found == notes.former.end())
+      s.former_members.push_back(display_name(one.who, {}, false));
+    else if (found->second.durable)
+      s.former_members.push_back(name_among(s.members, one.who, found->second.name));
+}
+
 /// Adds the values that follow from the committed configuration.
 inline void add_roster(node_status& s, const status_notes& notes) {
   const auto& core = notes.core;
@@ -216,6 +242,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   if (!has_vote(core.newest.content ? *core.newest.content : roster, s.id))
     s.why_not_voter = why_not_voter(roster, s.id);
   add_members(s, core);
+  add_former_members(s, notes);
   add_zones(s, core);
   s.unmet_wishes = unmet_wishes(s);
   add_update(s, notes);
@@ -268,6 +295,7 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.disk_full = notes.disk_full;
   add_slow_disk(s, notes);
   s.draining = notes.draining || notes.announced_stop;
+  s.token_problem = notes.token_problem;
   s.application_problem = notes.application_problem.detail;
   s.public_application_problem = notes.application_problem.public_text;
   s.cut_off = notes.cut_off && !notes.is_served && !core.leads;

@@ -315,7 +315,7 @@ private:
     for (auto& m : out.messages)
       deliver(m);
     for (const auto& lost : out.lost)
-      tell(peer_lost{name_of(lost.who), lost.gone});
+      tell(peer_lost{name_of(lost.who), lost.gone, lost.timed_out});
     for (const auto& one : out.reached)
       tell(one);
     for (const auto& call : out.dial)

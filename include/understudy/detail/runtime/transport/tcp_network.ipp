@@ -111,6 +111,9 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                      .certificates = o.certificates,
                      .renewal = std::move(*renewal)});
   parts->checks_users = !o.key && !o.certificates && protocol::is_loopback(places->listen.host);
+  if (parts->checks_users && !wish.is_client && wish.log)
+    if (const auto why = security::detail::remark_on_users(); !why.empty())
+      wish.log("other nodes need a cluster key, and nodectl needs a token" + why);
   parts->switchboard.was_at(wish.former_address);
   const auto exchange = loop_broker::start(
       loop, [parts](caf::io::broker* self) { return run_exchange(self, parts); });

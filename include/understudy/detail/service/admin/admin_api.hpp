@@ -34,9 +34,12 @@ public:
       : service_{of}, routes_{make_routes(more)} {}
 
   /// Executes any request. `port_guard` checks its token and origin first. This object must exist
-  /// until it has called `to`. An error has its whole text.
+  /// until it has called `to`. An error has its whole text, unless the request
+  /// `hides_private_text`.
   void answer(const http_request& asked, const http_reply& to) {
-    const http_reply reply = [to](http_answer got) { to(detail::revealed(std::move(got))); };
+    const http_reply reply = [to, hides = asked.hides_private_text](http_answer got) {
+      to(hides ? std::move(got) : detail::revealed(std::move(got)));
+    };
     const auto found = find_route(routes_, asked);
     found ? (*found)->serve(*this, asked, reply) : reply(found.error());
   }
@@ -170,10 +173,12 @@ private:
     const auto now = service_.status();
     const auto leader = member_as_json(why.leader, now);
     if (why.code == errc::not_leader && why.detail.empty())
-      why.detail = why.leader ? "only the leader can reply; the leader is "
-                                    + with_names(std::to_string(why.leader.value), now)
-                              : "only the leader can reply, and this node knows no leader";
+      why.public_text = why.detail
+          = why.leader ? "only the leader can reply; the leader is "
+                             + with_names(std::to_string(why.leader.value), now)
+                       : "only the leader can reply, and this node knows no leader";
     why.detail = with_names(why.detail, now);
+    why.public_text = with_names(why.public_text, now);
     auto answer = error_answer(why);
     if (!leader.is_null()) {
       auto body = nlohmann::ordered_json::parse(answer.body);

@@ -52,11 +52,19 @@ public:
                        {"detail", e.detail.substr(0, detail_bytes_max) + (cut ? "..." : "")}});
   }
 
-  /// Returns the events after `number`, oldest first.
-  [[nodiscard]] std::vector<nlohmann::ordered_json> after(std::uint64_t number) const {
+  /// Returns the events after `number`, oldest first. With `hides`, it leaves out the details that
+  /// may have the text of an exception.
+  [[nodiscard]] std::vector<nlohmann::ordered_json> after(std::uint64_t number, bool hides) const {
+    using enum node_event::kind;
     const std::lock_guard lock{mutex_};
     const auto count = std::min<std::uint64_t>(newest_ - number, events_.size());
-    return {events_.end() - static_cast<std::ptrdiff_t>(count), events_.end()};
+    std::vector<nlohmann::ordered_json> all(events_.end() - static_cast<std::ptrdiff_t>(count),
+                                            events_.end());
+    for (auto& one : all)
+      for (const auto kind : {machine_failed, node_stopped, snapshot_warning})
+        if (hides && one.at("what").get_ref<const std::string&>() == to_string(kind))
+          one["detail"] = "the node's log has the details";
+    return all;
   }
 
 private:
@@ -68,12 +76,12 @@ private:
 };
 
 /// Returns the history and all later events as server-sent events. `from` must outlive the stream.
-[[nodiscard]] inline http_answer event_stream(const event_history& from) {
+[[nodiscard]] inline http_answer event_stream(const event_history& from, bool hides) {
   constexpr std::chrono::milliseconds period{100};
   constexpr unsigned parts_a_second = std::chrono::seconds{1} / period;
-  auto more = [&from, sent = std::uint64_t{0}, parts = 0U](const part_taker& take) mutable {
+  auto more = [&from, hides, sent = std::uint64_t{0}, parts = 0U](const part_taker& take) mutable {
     std::string text;
-    for (const auto& event : from.after(sent)) {
+    for (const auto& event : from.after(sent, hides)) {
       sent = event.at("number").get<std::uint64_t>();
       text += "data: " + event_json(event) + "\n\n";
     }

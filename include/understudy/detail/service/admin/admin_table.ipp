@@ -41,15 +41,19 @@ inline http_answer json_answer(const nlohmann::ordered_json& body) {
 inline void get_status(const admin_call& call) {
   call.node.survey([call](const expected<cluster_survey>& all) {
     const bool draining = call.node.draining();
-    call.reply(json_answer(all ? survey_as_json(*all, draining)
-                               : status_as_json(call.node.status(), draining)));
+    auto shown = all ? *all : cluster_survey{call.node.status()};
+    if (call.asked.hides_private_text)
+      shown = understudy::detail::public_view(std::move(shown));
+    call.reply(
+        json_answer(all ? survey_as_json(shown, draining) : status_as_json(shown.own, draining)));
   });
 }
 
 inline void get_events(const admin_call& call) {
   const auto& history = call.node.events();
-  call.reply(call["follow"].flag ? event_stream(history)
-                                 : json_answer({{"events", history.after(0)}}));
+  const bool hides = call.asked.hides_private_text;
+  call.reply(call["follow"].flag ? event_stream(history, hides)
+                                 : json_answer({{"events", history.after(0, hides)}}));
 }
 
 inline void get_journal(const admin_call& call) {

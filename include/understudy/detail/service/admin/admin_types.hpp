@@ -26,7 +26,7 @@ namespace understudy::web {
        "update_steps:[string] zones:ZoneSurvival members:[Member] source:string "
        "sessions:integer open_calls:integer retries:integer disk_full:boolean "
        "remarks:[string] pause_count:integer deferred_trials:integer "
-       "service_version:integer slots:integer sessions_max:integer"},
+       "service_version:integer slots:integer sessions_max:integer former_members:[string]"},
       {"Member", "id:string name:string address:string zone:string rank:integer role:string "
                  "present:boolean pinned:boolean stopping:boolean protocol_version:integer "
                  "machine_version:integer match:integer in_contact:boolean replies?:boolean"

@@ -129,6 +129,7 @@ as_json(const std::optional<understudy::zone_survival>& zones) {
       {"slots", s.named_slots},
       {"zones", detail::as_json(s.zones)},
       {"members", std::move(members)},
+      {"former_members", s.former_members},
       {"source", detail::as_text(s.source)},
       {"sessions", s.sessions},
       {"sessions_max", s.cluster ? s.rules.sessions_max : 0},

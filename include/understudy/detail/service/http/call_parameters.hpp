@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -85,10 +86,10 @@ public:
     return given ? take(flag_of(name, *given)) : otherwise;
   }
 
-  /// Returns the parameter `timeout`.
+  /// Returns the rest of the parameter `timeout`.
   [[nodiscard]] interval limit() {
     known_.emplace_back("timeout");
-    return take(limit_of(asked_));
+    return std::max(take(limit_of(asked_)) - asked_.waited, interval{1});
   }
 
   [[nodiscard]] read_options freshness() {

@@ -50,18 +50,17 @@ public:
   static constexpr const char* credentials = "Access-Control-Allow-Credentials";
 
   cors_rules() = default;
-  /// Each origin is `any`, or has the form in which browsers send it.
+  /// Each origin is `any`, or a result of `listed_origin_of`.
   explicit cors_rules(std::vector<std::string> origins) : origins_{std::move(origins)} {}
 
   [[nodiscard]] bool allows(const std::string& origin) const {
-    return std::ranges::any_of(origins_,
-                               [&](const std::string& one) { return one == any || one == origin; });
+    return std::ranges::contains(origins_, any) || is_named(origin);
   }
 
   /// Returns true if the origin of a request is listed by its name.
   [[nodiscard]] bool names_origin_of(const http_request& asked) const {
     const auto origin = asked.header("Origin");
-    return origin && *origin != any && std::ranges::count(origins_, *origin) > 0;
+    return origin && is_named(*origin);
   }
 
   [[nodiscard]] bool allows_cookies(const http_request& asked) const {
@@ -98,6 +97,16 @@ public:
   std::function<bool(const http_request&)> takes_cookies;
 
 private:
+  [[nodiscard]] bool is_named(const std::string& origin) const {
+    return std::ranges::any_of(origins_, [&](std::string_view one) {
+      const auto star = one.find('*');
+      if (star == one.npos)
+        return same_header(one, origin);
+      return one != any && origin.size() >= one.size() && origin.starts_with(one.substr(0, star))
+             && origin.ends_with(one.substr(star + 1)) && origin.find('/', star) == origin.npos;
+    });
+  }
+
   std::vector<std::string> origins_;
 };
 
@@ -105,7 +114,7 @@ private:
 [[nodiscard]] inline cors_rules origins_of(const port_options& port) {
   std::vector<std::string> all;
   for (const auto& url : port.allowed_origins)
-    all.push_back(origin_of(url).value_or(url));
+    all.push_back(listed_origin_of(url).value_or(url));
   return cors_rules{std::move(all)};
 }
 

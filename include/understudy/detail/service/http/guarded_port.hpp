@@ -52,13 +52,18 @@ public:
     guard_->is_exposed = server && !is_loopback_ && !insecure;
     guard_->scrapers = scrapers;
     guard_->is_open = is_open;
+    guard_->needs_token = needs_token;
     guard_->origins().takes_cookies = takes_cookies;
     api_ = std::move(api);
     if (!server)
       return;
     server->allow(guard_->origins());
+    const bool finds_users = is_admin_ && is_loopback_ && !secrets.demands_token();
+    if (const auto why = finds_users && trouble ? security::detail::remark_on_users() : "";
+        !why.empty())
+      trouble("the admin port needs --admin-token-file" + why, false);
     if (is_admin_)
-      server->rank_callers(is_loopback_ && !secrets.demands_token(), [this](const auto& asked) {
+      server->rank_callers(finds_users, [this](const auto& asked) {
         return static_cast<int>(guard_->right_of(asked));
       });
     server->check_uploads([this](const auto& asked) { return own_answer(asked, true); });
@@ -72,9 +77,9 @@ public:
       reply = until_route(asked, std::move(reply));
     if (auto own = own_answer(asked, false))
       return reply(std::move(*own));
+    asked.hides_private_text = is_admin_ && guard_->right_of(asked) != access_right::full;
     api_(asked, [this, &asked, reply = std::move(reply)](http_answer result) {
-      if (is_admin_ && !result.private_detail.empty() && guard_->has_right(asked)
-          && !asked.is_of_other_user)
+      if (is_admin_ && !asked.hides_private_text)
         result = detail::revealed(std::move(result));
       reply(guard_->revocable(asked, std::move(result)));
     });
@@ -92,6 +97,7 @@ public:
   // Set these functions before `start`. Each may be empty.
   decltype(port_guard::is_query) is_query;
   decltype(port_guard::is_open) is_open;
+  decltype(port_guard::needs_token) needs_token;
   decltype(port_guard::methods_of) methods_of;
   decltype(cors_rules::takes_cookies) takes_cookies;
   /// Returns true if a request has no route, but the application may still add one.

@@ -72,7 +72,9 @@ inline constexpr std::array call_errors{
     http_error{"sequence_reused", 422, unknown, false,
                "a write with other content has used this number or this `Idempotency-Key`"},
     http_error{"reply_too_large", 500, applied, false,
-               "the write was applied, but its reply was too large to store, or is purged"},
+               "the write was applied, but its reply was too large to store"},
+    http_error{"reply_purged", 410, applied, false,
+               "the write was applied, but `nodectl purge` has deleted its reply"},
     http_error{
         "machine_stopped", 500, not_applied, false,
         "the state machine has stopped before an entry that it cannot apply; `detail` names it"},
@@ -133,6 +135,8 @@ inline constexpr std::array admin_errors{
                "`/admin`: no member has this name or id"},
     http_error{"member_ambiguous", 409, not_applied, false,
                "`/admin`: several members have this name; `detail` lists their ids"},
+    http_error{"cluster_exists", 409, not_applied, false,
+               "`/admin/bootstrap`: the node already has a cluster"},
     http_error{"still_needed", 409, not_applied, false,
                "`/admin/leave`: the other members need this node's vote; `detail` has the reason"},
     http_error{"not_left", 500, unknown, false,
@@ -148,6 +152,7 @@ inline constexpr std::array protocol_errors{
     http_error{"no_such_route", 404, not_applied, false, "the path does not exist"},
     http_error{"method_not_allowed", 405, not_applied, false,
                "the path does not support this method; `Allow` lists the supported methods"},
+    http_error{"retired", 410, not_applied, false, "the service no longer has this message"},
     http_error{"unsupported_media_type", 415, not_applied, false,
                "compressed and multipart bodies are not supported"},
     http_error{"draining", 503, not_applied, true, "`/readyz`: the node is about to stop"},
@@ -187,8 +192,8 @@ template <class Use> void each_http_error(Use use) {
 /// Returns the certainty of an error for a write that may have been sent before. Most errors only
 /// show that the latest attempt has failed.
 [[nodiscard]] inline certainty certainty_of_retry(const http_error& line) {
-  constexpr std::array<std::string_view, 4> for_every_attempt{"invalid_option", "rejected",
-                                                              "not_applied", "reply_too_large"};
+  constexpr std::array<std::string_view, 5> for_every_attempt{
+      "invalid_option", "rejected", "not_applied", "reply_too_large", "reply_purged"};
   return std::ranges::count(for_every_attempt, line.name) > 0 ? line.certainty : certainty::unknown;
 }
 

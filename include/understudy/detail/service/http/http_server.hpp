@@ -88,7 +88,8 @@ public:
   void close();
 
   /// Closes the port, and waits until the last connection has ended. An open request keeps its
-  /// connection, so first stop the node that it may wait for.
+  /// connection, so first stop the node that it may wait for. The application has two seconds to
+  /// reply.
   void join();
 
 private:

@@ -98,6 +98,12 @@ public:
     port.check_for_end();
   }
 
+  void give_up() const {
+    for (const auto& list : {port.regular, port.extra, port.displaced}) // a reply can change them
+      for (const auto& connection : list)
+        connection->give_up();
+  }
+
   io_loop& loop;
   const protocol::endpoint at;
   port_state port;
@@ -228,7 +234,8 @@ UNDERSTUDY_SEAM void http_server::close() {
 
 UNDERSTUDY_SEAM void http_server::join() {
   close();
-  port_->ended.wait();
+  while (port_->ended.wait_for(std::chrono::seconds{2}) != std::future_status::ready)
+    port_->loop.call([this] { port_->give_up(); });
 }
 
 } // namespace understudy::web

@@ -65,10 +65,13 @@ inline void check_port(const std::string& prefix, const port_options& port, comp
   detail::check_token_file(prefix + "-token-file", port.token_file, found);
   detail::check_token_file(prefix + "-read-token-file", port.read_token_file, found);
   for (const auto& url : port.allowed_origins)
-    if (url != cors_rules::any && !origin_of(url))
-      found.push_back(
-          prefix + "-allow-origin must be http://HOST[:PORT], https://HOST[:PORT] or *, but is "
-          + in_quotes(url));
+    if (url != cors_rules::any && !listed_origin_of(url))
+      found.push_back(prefix + "-allow-origin must be SCHEME://[*.]HOST[:PORT] or *, but is "
+                      + in_quotes(url));
+  for (const auto& host : port.allowed_hosts)
+    if (host.contains(':') || !origin_of("http://" + host))
+      found.push_back(prefix + "-allow-host must be a name without a port, but is "
+                      + in_quotes(host));
   if (!port.url.empty() && !origin_of(port.url))
     found.push_back(prefix + "-url must be http://HOST[:PORT] or https://HOST[:PORT], but is "
                     + in_quotes(port.url));

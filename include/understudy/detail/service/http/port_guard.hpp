@@ -5,6 +5,7 @@
 /// Checks the caller, the origin and the host of each request, before an API receives it.
 
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/security/local_user.hpp>
 #include <understudy/detail/service/http/cors_rules.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/own_site.hpp>
@@ -41,6 +42,8 @@ public:
   std::function<bool(const http_request&)> is_query;
   /// Returns true if a request, which may be an upload, needs no token.
   std::function<bool(const http_request&, bool is_upload)> is_open;
+  /// Returns true if a request needs a token even from this computer.
+  std::function<bool(const http_request&)> needs_token;
   /// Returns the methods of the application's routes for the path of a request.
   std::function<std::string(const http_request&)> methods_of;
 
@@ -57,9 +60,9 @@ public:
   [[nodiscard]] access_right right_of(const http_request& asked) const {
     if (secrets_.demands_token())
       return secrets_.right_of(token_in(asked));
-    return is_exposed               ? access_right::none
-           : asked.is_of_other_user ? access_right::read
-                                    : access_right::full;
+    return is_exposed || is_guarded(asked) ? access_right::none
+           : asked.is_of_other_user        ? access_right::read
+                                           : access_right::full;
   }
 
   /// Returns true if a caller needs no further check by the application.
@@ -89,23 +92,26 @@ public:
   /// Returns the response to a caller who lacks the right for a request.
   [[nodiscard]] http_answer refusal_for(const http_request& asked, access_right granted) const {
     if (!secrets_.demands_token())
-      return error_answer(
-          "forbidden",
-          admin_
-              ? "without --admin-token-file, only the node's own user and root "
-                "can read data or change the cluster. The node needs AF_NETLINK to recognize them"
-              : "beyond loopback, this request needs --http-token-file",
-          may_be_retry(asked));
+      return error_answer("forbidden",
+                          admin_ ? "without --admin-token-file, only the node's own user and root "
+                                   "can read data or change the cluster"
+                                       + security::detail::remark_on_users()
+                          : is_guarded(asked)
+                              ? "at a port with a hook, this request needs --http-token-file"
+                              : "beyond loopback, this request needs --http-token-file",
+                          may_be_retry(asked));
     if (granted == access_right::read)
       return error_answer("forbidden",
                           is_read(asked) ? "a token that only reads cannot download the data"
                                          : "this token only reads",
                           may_be_retry(asked));
-    auto refused = error_answer("unauthorized",
-                                token_in(asked).empty()
-                                    ? "this port needs the header Authorization: Bearer TOKEN"
-                                    : "the token is not valid for this port",
-                                may_be_retry(asked));
+    auto refused = error_answer(
+        "unauthorized",
+        token_in(asked).empty() ? "this port needs the header Authorization: Bearer TOKEN"
+        : secrets_.token_problem().empty()
+            ? "the token is not valid for this port"
+            : "a token file of this port is invalid or unreadable; the node's log has the details",
+        may_be_retry(asked));
     refused.headers.emplace_back("WWW-Authenticate", "Bearer");
     return refused;
   }
@@ -128,11 +134,12 @@ public:
   check_site(const http_request& asked, const std::optional<std::string>& origin) const {
     using understudy::detail::cut_text;
     if (is_loopback && !secrets_.demands_token() && !is_health_check(asked))
-      if (const auto host = asked.header("Host"); host && !detail::is_own_host(*host, url))
+      if (const auto host = asked.header("Host");
+          host && !detail::is_own_host(*host, url, secrets_.options().allowed_hosts))
         return error_answer("forbidden",
                             "the host '" + cut_text(*host, 80) + "' is not this port's own; use an "
                                 + "address or localhost, or set " + (admin_ ? "--admin" : "--http")
-                                + "-url",
+                                + "-allow-host",
                             may_be_retry(asked));
     if (!origin)
       return std::nullopt;
@@ -158,6 +165,10 @@ private:
     return asked.method == "GET" || asked.method == "HEAD";
   }
 
+  [[nodiscard]] bool is_guarded(const http_request& asked) const {
+    return needs_token && needs_token(asked);
+  }
+
   [[nodiscard]] access_right right_for(const http_request& asked) const {
     if (is_query && is_query(asked))
       return access_right::read;
@@ -179,7 +190,7 @@ private:
                  || (is_read(asked) && (asked.path == "/ui" || asked.path == "/ui/")));
     return is_health_check(asked)
            || (is_read(asked) && asked.path == "/metrics"
-               && (!secrets_.demands_token()
+               && ((!secrets_.demands_token() && !is_guarded(asked))
                    || (scrapers && scrapers->right_of(token_in(asked)) == access_right::read)));
   }
 

@@ -25,6 +25,7 @@ struct port_options {
   std::string url = {};             ///< empty: derived from the address of the port
   std::string read_token_file = {}; ///< with the tokens that only read
   std::vector<std::string> allowed_origins = {};
+  std::vector<std::string> allowed_hosts = {}; ///< further names of a port on loopback
 
   friend bool operator==(const port_options&, const port_options&) = default;
 };
@@ -52,6 +53,23 @@ struct port_options {
   if (place.ends_with(default_port))
     place.resize(place.size() - default_port.size());
   return scheme + place;
+}
+
+/// Returns an item of `allowed_origins` in the form of `origin_of`. It may have any scheme, as the
+/// origin of an app has (RFC 6454), and its host may begin with `*.`.
+[[nodiscard]] inline std::optional<std::string> listed_origin_of(std::string url) {
+  for (auto& c : url)
+    c = understudy::detail::ascii_lower(c);
+  const auto scheme = url.substr(0, url.find("://"));
+  if (scheme == url || scheme.empty() || !understudy::detail::is_ascii_letter(scheme[0])
+      || scheme.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789+-.") != scheme.npos)
+    return std::nullopt;
+  const auto place = url.substr(scheme.size() + 3);
+  const std::string wildcard = place.starts_with("*.") ? "*." : "";
+  const std::string known = scheme == "https" ? "https://" : "http://";
+  return origin_of(known + place.substr(wildcard.size())).transform([&](const std::string& one) {
+    return scheme + "://" + wildcard + one.substr(known.size());
+  });
 }
 
 /// Returns the URL at which browsers reach a port, in the form of `origin_of`. `own_host` replaces

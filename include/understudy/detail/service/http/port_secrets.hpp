@@ -44,7 +44,10 @@ public:
     renewal_is_refused_ = !renewal;
     const auto readers = load_tokens(from_.read_token_file, read_tokens_);
     const auto writers = load_tokens(from_.token_file, full_tokens_);
-    has_invalid_tokens_ = !readers || !writers;
+    {
+      const std::lock_guard lock{mutex_};
+      token_problem_ = !writers ? writers.error().detail : !readers ? readers.error().detail : "";
+    }
     expected<void> all;
     for (const auto& one : {readers, writers, renewal})
       if (all)
@@ -66,7 +69,12 @@ public:
   [[nodiscard]] bool has_files() const {
     return demands_tls() || demands_token() || !from_.read_token_file.empty();
   }
-  [[nodiscard]] bool has_invalid_tokens() const { return has_invalid_tokens_; }
+
+  /// Returns why a token file is invalid; empty if none is.
+  [[nodiscard]] std::string token_problem() const {
+    const std::lock_guard lock{mutex_};
+    return token_problem_;
+  }
 
   /// Returns the certificate for a connection that begins now.
   [[nodiscard]] std::shared_ptr<const tls_context> certificate() const {
@@ -137,7 +145,7 @@ private:
   std::vector<std::string> read_tokens_;
   std::vector<std::string> full_tokens_;
   std::atomic<bool> renewal_is_refused_ = false;
-  std::atomic<bool> has_invalid_tokens_ = false;
+  std::string token_problem_;
 };
 
 } // namespace understudy::web

@@ -39,6 +39,7 @@ struct catalog_entry {
   understudy::detail::command_opener open = nullptr;       ///< set for a command with parts
   bool is_offered = false; ///< its JSON leaves out the fields whose version is not in use
   const std::type_info* type = nullptr; ///< null for a stream
+  bool is_retired = false;
 
   /// Returns true for a message or a query of a kind.
   [[nodiscard]] bool needs_actor() const { return is == sort::message || answer; }
@@ -84,7 +85,8 @@ struct catalog {
   /// with `mailboxes`.
   [[nodiscard]] expected<catalog_entry> find(std::string_view name) const;
 
-  /// Returns the requests that the second port offers under these names.
+  /// Returns the requests that the second port offers under these names. The retired messages
+  /// follow them.
   [[nodiscard]] expected<std::vector<catalog_entry>>
   offer(const std::vector<std::string>& names) const;
 

@@ -30,7 +30,8 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
                         bool lacks_payload = false) {
   for (std::size_t tag = 0; tag < rows.size(); ++tag) {
     const auto& row = rows[tag];
-    const auto name = wire::detail::plain_name(*row.type);
+    const auto name
+        = row.name.empty() ? wire::detail::plain_name(*row.type) : std::string{row.name};
     if (lacks_payload && !ignores_payload(name))
       continue;
     auto made = common;
@@ -43,6 +44,7 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
     made.fields = row.fields();
     made.reply = row.reply ? row.reply() : nullptr;
     made.open = row.open;
+    made.is_retired = row.is_retired;
     made.structure = structure_of(*row.type);
     made.for_operators = suits_operators(made.structure, name);
     to.push_back(std::move(made));
@@ -186,6 +188,11 @@ catalog::offer(const std::vector<std::string>& names) const {
     found->is_offered = true;
     offered.push_back(std::move(*found));
   }
+  for (const auto& one : kinds)
+    for (const auto& message : one.requests)
+      if (message.is_retired && !names.empty()
+          && !std::ranges::contains(offered, message.name, &catalog_entry::name))
+        offered.push_back(message);
   return offered;
 }
 
@@ -239,7 +246,8 @@ UNDERSTUDY_SEAM std::string catalog::as_json() const {
       add_to_list(all, entry_json(one));
   for (const auto& one : kinds)
     for (const auto& request : one.requests)
-      add_to_list(all, entry_json(request));
+      if (!request.is_retired)
+        add_to_list(all, entry_json(request));
   return "{\"requests\":[" + all + "]}\n";
 }
 

@@ -54,7 +54,7 @@ namespace understudy::web::detail {
                               "set_aside",     "inspect_name", "list_states",   "list_largest",
                               "set_state",     "erase_aside",  "erase_actors",  "cancel_timers",
                               "list_requests", "list_delayed", "drop_replies",  "revive_many",
-                              "erase_many"});
+                              "erase_many",    "list_callers"});
   if (structure == "topics")
     return request != "fetch_events";
   if (structure == "queue")

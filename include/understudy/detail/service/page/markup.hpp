@@ -39,7 +39,12 @@ button { cursor: pointer; }
 :focus-visible { outline: 3px solid var(--vote); outline-offset: 2px; }
 #nodes { grid-template-columns: repeat(auto-fill, minmax(9.2rem, 1fr)); }
 .zone { grid-column: 1 / -1; margin-bottom: -.3rem; color: var(--soft); }
-#survival { margin: 0; }
+#survival, #alarm { margin: 0; }
+table { border-collapse: collapse; }
+th, td { padding: .3rem .6rem; border-top: 1px solid var(--line); text-align: right; }
+th:first-child { padding-left: 0; text-align: left; }
+pre { margin: .3rem 0; white-space: pre-wrap; }
+#lookup, #held button { margin: .5rem 0; }
 #survival::first-letter { text-transform: uppercase; }
 .node { display: flex; flex-direction: column; align-items: start; width: 100%; height: 100%;
   text-align: left; border-top: .3rem solid var(--seat, var(--line)); }
@@ -53,19 +58,22 @@ figure { margin: 0; }
 figure b { display: block; font-size: 1.4rem; font-variant-numeric: tabular-nums; }
 svg { display: block; width: 100%; height: 3.5rem; border-bottom: 1px solid var(--line); }
 path { fill: none; stroke: var(--vote); stroke-width: 2; vector-effect: non-scaling-stroke; }
-#line, #decisions, #usage { margin: 0; padding: 0; list-style: none; }
-#line li, #decisions li, #usage li { padding: .3rem 0; border-top: 1px solid var(--line); }
+#line, #decisions, #usage, #held { margin: 0; padding: 0; list-style: none; }
+#line li, #decisions li, #usage li, #held li { padding: .3rem 0;
+  border-top: 1px solid var(--line); }
 #admin .row { margin-bottom: .6rem; }
 .stale main { opacity: .55; }
 dialog::backdrop { background: #0009; }
 </style>
-<header><h1>understudy</h1><span id="link" role="status">Connecting</span></header>
+<header><h1>understudy</h1><span id="link" role="status">Connecting</span>
+  <button id="logout" hidden>Sign out</button></header>
 <form id="login" class="row" hidden>
   <label>Token <input id="token" type="password" autocomplete="off" required></label>
   <button>Sign in</button>
 </form>
 <main hidden>
   <p id="summary" role="status"></p>
+  <p id="alarm" role="status"></p>
   <p id="survival" role="status"></p>
   <h2 id="order"></h2>
   <ol id="nodes" class="grid"></ol>
@@ -86,7 +94,20 @@ dialog::backdrop { background: #0009; }
       <label>Value <input id="value" type="number" min="0" required></label>
       <button>Change</button>
     </form>
-    <p id="result" role="status"></p>
+  </section>
+  <p id="result" role="status"></p>
+  <section id="actors" hidden>
+    <h2>Named actors</h2>
+    <table>
+      <thead><tr><th>Kind<th>Names<th>Waiting<th>Dead letters<th>Pauses</thead>
+      <tbody id="kinds"></tbody>
+    </table>
+    <form id="lookup" class="row" hidden>
+      <label>Actor <input id="address" placeholder="kind/name" pattern=".+/.+" required></label>
+      <button>Look up</button><button id="list" type="button">Show dead letters and pauses</button>
+    </form>
+    <pre id="actor" role="status"></pre>
+    <ol id="held"></ol>
   </section>
   <section id="data" hidden><h2>Data</h2><ol id="usage"></ol></section>
   <h2>The last minute</h2>

@@ -13,7 +13,7 @@ const base = location.pathname.replace(/\/$/, '');
 const list = names => new Intl.ListFormat('en').format(names);
 const number = n => n.toLocaleString('en', {maximumSignificantDigits: 3});
 const charts = [['Requests a second', ''], ['Mean commit latency', ' ms'], ['Largest lag', '']];
-let state, chosen, forecast, samples = [], others = [], denial = '', shownValue;
+let state, chosen, forecast, samples = [], others = [], denial = '', shownValue, pending;
 
 // All text reaches the document through `show` and `append`, so markup in names stays text.
 function show(target, text, tone) {
@@ -93,10 +93,13 @@ function describeForecast() {
   const start = `If ${member(chosen).name} stops, `;
   if (!forecast?.voters) return [forecast?.detail ?? 'Asking the leader'];
   if (!forecast.majority) return [start + 'the majority is lost and writes fail.', 'bad'];
-  const names = list(forecast.voters.filter(member).map(id => member(id).name));
-  if (forecast.voters.includes(chosen))
-    return [start + 'the cluster continues, but no node can take its seat.', 'bad'];
-  return [start + `the cluster continues with ${names} voting.`, 'good'];
+  const running = forecast.voters.map(member).filter(m => m?.replies && m.id !== chosen);
+  const isTight = 2 * (running.length - 1) <= forecast.voters.length;
+  const keepsSeat = forecast.voters.includes(chosen);
+  return [start + `the cluster continues with ${list(running.map(m => m.name))} voting.`
+    + (keepsSeat ? ' No node can take its seat.' : '')
+    + (isTight ? ' One more failure then stops writes.' : ''),
+    keepsSeat || isTight ? 'bad' : 'good'];
 }
 
 function choose(id) {
@@ -117,7 +120,7 @@ async function predict() {
 function drawUsage() {
   const title = u => u.member ? `${u.member.replace(/.*::/, '')} (${u.structure})` : u.structure;
   const size = u => `${u.resource.replaceAll('_', ' ')} ${u.used.toLocaleString('en')}`;
-  const all = state.usage;
+  const all = state.usage.filter(u => u.structure !== 'mailboxes' || u.resource === 'bytes');
   $('data').hidden = !all.length;
   fill($('usage'), 'b', [...new Set(all.map(title))]
     .map(head => [head, all.filter(u => title(u) === head).map(size).join(', ')]));
@@ -149,15 +152,18 @@ function drawChart([title, unit], k) {
 
 // -- admin requests -------------------------------------------------------------------------------
 
-function confirmed(question, path, options = {method: 'POST'}) {
+function confirmed(question, path, options = {method: 'POST'}, then = () => {}) {
   show($('question'), question);
   $('confirm').returnValue = '';
   $('confirm').onclose = async () => {
     if ($('confirm').returnValue !== 'yes') return;
     show($('result'), 'Waiting for the reply');
-    const reply = await ask(base + '/../admin/' + path, options).then(r => r.json())
-      .catch(() => ({detail: 'No reply arrived. The request may have been executed.'}));
-    show($('result'), ...reply.done ? ['Done: ' + reply.done, 'good'] : [reply.detail, 'bad']);
+    pending = ask(base + '/../admin/' + path, options).then(r => r.json())
+      .catch(() => ({detail: 'No reply arrived. The request may have been executed.'}))
+      .then(({done = path.replace(/.*[/.]/, ''), detail, reply}) => show($('result'),
+        ...detail ? [detail, 'bad'] : reply === false ? ['Nothing has changed', 'bad']
+          : ['Done: ' + done, 'good']));
+    then(await pending);
   };
   $('confirm').showModal();
 }
@@ -234,6 +240,7 @@ function draw() {
     state.zones?.survives ? 'good' : 'bad');
   drawNodes();
   show($('forecast'), ...describeForecast());
+  drawActors();
   drawUsage();
   charts.forEach(drawChart);
   fill($('line'), 'b', [...ready.length ? [] : [['No listener', 'is ready to step in.']],
@@ -253,8 +260,10 @@ function take(next) {
   if (urls.length) others = urls.map(m => m.page);
   document.body.className = '';
   show($('link'), 'Live from ' + state.name);
+  $('logout').hidden = !sessionStorage.token;
   draw();
   predict();
+  countKinds();
 }
 
 // Reads server-sent events until the node ends or stalls. EventSource cannot send a token.
@@ -278,13 +287,19 @@ async function signIn() {
   $('login').hidden = false;
   $('token').focus();
   await new Promise(done => { $('login').onsubmit = event => done(event.preventDefault()); });
-  sessionStorage.token = $('token').value.replace(/[^!-~]/g, '');
+  // No token is longer, and a proxy would refuse a huge header before the node sees it.
+  sessionStorage.token = $('token').value.replace(/[^!-~]/g, '').slice(0, 1025);
   $('login').reset();
   $('login').hidden = true;
 }
 
+$('logout').onclick = () => {
+  sessionStorage.removeItem('token');
+  location.reload();
+};
+
 // An admin port accepts only its own origin, so the page itself moves. The fragment carries the
-// charts and the token, and browsers do not send it.
+// charts, the last result and the token, and browsers do not send it.
 async function move() {
   const probe = url => fetch(url, {mode: 'no-cors', signal: AbortSignal.timeout(2000)});
   // The loopback address of a remote node would be a port on the viewer's own host.
@@ -293,7 +308,9 @@ async function move() {
     url.startsWith(location.protocol) && local(url) === local(location.href));
   const url = await Promise.any(safe.map(one => probe(one).then(() => one)));
   if (url === location.href) return;
-  const carried = JSON.stringify({samples, token: sessionStorage.token});
+  await Promise.race([pending, new Promise(done => setTimeout(done, 20000))]);
+  const result = [$('result').textContent, $('result').className];
+  const carried = JSON.stringify({samples, result, token: sessionStorage.token});
   location.replace(url + '#' + encodeURIComponent(carried));
 }
 
@@ -301,7 +318,8 @@ async function run() {
   try {
     const carried = JSON.parse(decodeURIComponent(location.hash.slice(1)));
     samples = carried.samples.filter(Array.isArray);
-    if (carried.token) sessionStorage.token = carried.token;
+    if (carried.token) sessionStorage.token = carried.token.slice(0, 1025);
+    show($('result'), ...carried.result);
   } catch {} // the page has not moved
   history.replaceState(null, '', location.pathname);
   for (;;) {
@@ -312,8 +330,6 @@ async function run() {
     await new Promise(done => setTimeout(done, 1000));
   }
 }
-
-run();
 )js";
 
 } // namespace understudy::ui

@@ -38,6 +38,7 @@ struct admin_port::parts {
       : options{std::move(from)}, offered{std::move(offers)} {
     probes.is_query = [this](const web::http_request& asked) { return offered.is_query(asked); };
     probes.is_open = std::bind_front(&parts::is_open, this);
+    probes.needs_token = std::bind_front(&parts::needs_token, this);
     probes.awaits_route = std::bind_front(&parts::awaits_route, this);
     probes.takes_cookies = [this](const web::http_request& asked) {
       const auto* own = served ? served->handler_for(asked) : nullptr;
@@ -78,7 +79,7 @@ struct admin_port::parts {
     constexpr web::http_limits admin_limits{
         .connections_max = 256, .extra_max = 64, .path_bytes_max = actor_path_max};
     const detail::file_budget budget;
-    auto limits = options.probe_limits.for_descriptors(budget.files);
+    limits = options.probe_limits.for_descriptors(budget.files);
     if (!offered.empty())
       limits.path_bytes_max = std::max(limits.path_bytes_max, actor_path_max);
     limits.descriptor_end = std::min(limits.descriptor_end, budget.end_for_callers());
@@ -138,11 +139,25 @@ struct admin_port::parts {
     return options.authorize && offered.is_offer(asked);
   }
 
+  /// A customer has no token. Status 401 for a path of another build would end her login.
+  [[nodiscard]] bool is_unknown(const web::http_request& asked) const {
+    return options.authorize && !options.routes && !web::is_probe(asked)
+           && offered.path_of(asked).empty();
+  }
+
+  /// Customers reach a port with the hook, perhaps through a proxy on loopback.
+  [[nodiscard]] bool needs_token(const web::http_request& asked) const {
+    if (!options.authorize || (served && served->handler_for(asked)))
+      return false;
+    return asked.path == "/metrics"
+           || (!offered.path_of(asked).empty() && !offered.is_offer(asked));
+  }
+
   /// Returns true for the live page of the second port, and if the application checks the caller.
   [[nodiscard]] bool is_open(const web::http_request& asked, bool is_upload) const {
     if (const auto* own = served ? served->handler_for(asked) : nullptr)
       return own->options.checks_callers;
-    return is_decided(asked)
+    return is_decided(asked) || is_unknown(asked)
            || (options.routes && !is_upload && (asked.path == "/ui" || asked.path == "/ui/")
                && (asked.method == "GET" || asked.method == "HEAD"));
   }
@@ -178,6 +193,7 @@ struct admin_port::parts {
   const admin_options options;
   const web::detail::offered_routes offered;
   const std::shared_ptr<reports> news = std::make_shared<reports>();
+  web::http_limits limits; ///< of the second port
   web::io_loop loop;
   web::leave_wish wish{[this] { leave(); }};
   web::guarded_port probes{options.probe_access};
@@ -245,11 +261,15 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of,
       to.refused_renewals.emplace_back("http");
     if (all.admin.secrets.renewal_is_refused())
       to.refused_renewals.emplace_back("admin");
-    for (const auto& [name, port] : {std::pair{"http", &all.probes}, {"admin", &all.admin}})
-      to.invalid_token_files.emplace_back(name, port->secrets.has_invalid_tokens());
+    for (const auto& [name, port] : {std::pair{"http", &all.probes}, {"admin", &all.admin}}) {
+      const auto why = port->secrets.token_problem();
+      to.invalid_token_files.emplace_back(name, !why.empty());
+      if (!why.empty())
+        to.token_problem = "its " + std::string{name} + " port refuses tokens: " + why;
+    }
   };
-  const web::route_context in{std::move(of), all.loop, all.probes.counters, add_dates,
-                              add_certificates};
+  const web::route_context in{std::move(of), all.loop,         all.probes.counters,
+                              add_dates,     add_certificates, all.limits};
   all.loop.call([&] { // only the loop knows that none of its tasks is using the previous node
     all.wish.reset();
     all.drop_routes();
@@ -307,13 +327,6 @@ UNDERSTUDY_SEAM void admin_port::drop_routes() {
 
 UNDERSTUDY_SEAM web::http_answer web::failure_response(const failure& why) {
   return error_answer(why);
-}
-
-UNDERSTUDY_SEAM web::http_answer web::decision::error(const char* name, std::string reason) {
-  auto answer = error_answer(name, std::move(reason));
-  if (answer.status == 401)
-    answer.headers.emplace_back("WWW-Authenticate", "Bearer");
-  return answer;
 }
 
 UNDERSTUDY_SEAM void admin_port::answer(web::http_request asked, web::http_reply reply) const {

@@ -6,96 +6,97 @@
 
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
-#include <understudy/detail/service/http/error_answer.hpp>
-#include <understudy/detail/service/http/valid_answer.hpp>
+#include <understudy/detail/service/http/http_parameters.hpp>
+#include <understudy/detail/service/http/io_loop.hpp>
 #include <understudy/service/authorize.hpp>
 
 #include <atomic>
-#include <cstddef>
 #include <functional>
 #include <memory>
 #include <optional>
-#include <string>
 #include <thread>
 #include <utility>
 
 namespace understudy::web::detail {
 
-/// Receives the name of an admitted caller, and the reply.
-using admitted = std::function<void(std::string caller, http_reply)>;
-
 /// One question to the application. Its last owner reports a missing decision.
 class open_decision {
 public:
-  /// Calls `then` or `reply` in the loop. A decision during the call of `hook` takes effect at
-  /// once.
-  static void ask(const authorizer& hook, const offered_call& call, executor loop, admitted then,
-                  http_reply reply) {
-    const auto open = std::make_shared<open_decision>(std::move(loop), may_be_retry(call.request),
-                                                      std::move(then), std::move(reply));
+  using taker = std::function<void(verdict)>;
+
+  /// Calls `then` once, in the loop. A decision during the call of `hook` takes effect at once.
+  static void ask(const authorizer& hook, offered_call call, io_loop& loop, taker then) {
+    const auto wait
+        = std::make_shared<waiter>(loop, call.request, call.has_token, call.delay, std::move(then));
+    auto open = std::make_shared<open_decision>(call.request, wait, loop.executor());
     const auto thrown = thrown_by([&] {
-      hook(call, decision{[open](std::string caller, std::optional<http_answer> refusal) {
-             open->decide(std::move(caller), std::move(refusal));
-           }});
+      hook({open->request_, std::move(call.offer), std::move(call.name), call.has_token, call.delay,
+            std::move(call.body), call.type, std::move(call.encoded), std::move(call.reader)},
+           decision{[open](verdict got) { open->decide(std::move(got)); }});
     });
     if (thrown)
-      open->decide({}, error_answer("internal", "authorize has thrown: " + *thrown));
+      open->decide({.error = "internal", .reason = "authorize has thrown: " + *thrown});
     open->asker_ = std::thread::id{};
-    if (const auto task = std::exchange(open->at_once_, nullptr))
-      task();
+    if (auto got = std::exchange(open->at_once_, std::nullopt))
+      return wait->end(std::move(*got));
+    const auto give_up = [wait] {
+      wait->end({.error = "timed_out", .reason = "the service has not checked the caller in time"});
+    };
+    wait->began = instant::clock::now();
+    wait->alarm = loop.after(limit_of(call.request).value_or(limit_default), give_up);
+    call.request.give_up = give_up;
   }
 
-  open_decision(executor loop, bool is_retry, admitted then, http_reply reply)
-      : loop_{std::move(loop)}, is_retry_{is_retry}, then_{std::move(then)},
-        reply_{std::move(reply)} {}
+  /// The part that only the loop uses. It holds nothing of the node once it has ended.
+  struct waiter {
+    io_loop& loop;
+    const http_request& asked;
+    bool has_token;
+    interval delay;
+    taker then;
+    std::optional<io_loop::timer> alarm = {};
+    instant began = {};
+
+    void end(verdict got) {
+      const auto first = std::exchange(then, nullptr);
+      if (!first)
+        return;
+      if (alarm) {
+        asked.waited += instant::clock::now() - began;
+        asked.give_up = nullptr;
+        loop.cancel(*alarm);
+      }
+      first(std::move(got).checked(has_token, delay));
+    }
+  };
+
+  open_decision(http_request asked, std::shared_ptr<waiter> to, executor loop)
+      : request_{std::move(asked)}, to_{std::move(to)}, loop_{std::move(loop)} {}
 
   open_decision(const open_decision&) = delete;
   open_decision& operator=(const open_decision&) = delete;
 
   ~open_decision() {
     if (!is_decided_)
-      decide({}, error_answer("internal", "authorize has ended without a decision"));
+      decide({.error = "internal", .reason = "authorize has ended without a decision"});
   }
 
 private:
-  static constexpr std::size_t caller_bytes_max = 256; ///< as in `mailboxes`
-
-  void decide(std::string caller, std::optional<http_answer> refusal) {
+  void decide(verdict got) {
     if (is_decided_.exchange(true))
       return;
-    if (!refusal && (caller.empty() || caller.size() > caller_bytes_max))
-      refusal = error_answer("internal", "authorize must name the caller with 1 to 256 bytes");
-    std::function<void()> task = [then = std::exchange(then_, nullptr), caller = std::move(caller),
-                                  reply = std::exchange(reply_, nullptr),
-                                  refusal = std::move(refusal), is_retry = is_retry_] {
-      if (refusal)
-        reply(valid_answer(is_retry ? in_doubt(*refusal) : *refusal));
-      else
-        then(caller, reply);
-    };
     if (asker_ == std::this_thread::get_id())
-      at_once_ = std::move(task);
+      at_once_ = std::move(got);
     else
-      loop_(std::move(task));
+      loop_([to = std::move(to_), got = std::move(got)] { to->end(got); });
   }
 
-  /// An earlier attempt may have been admitted.
-  [[nodiscard]] static http_answer in_doubt(http_answer refusal) {
-    auto body = nlohmann::ordered_json::parse(refusal.body, nullptr, false);
-    if (body.is_object() && body.contains("certainty")) {
-      body["certainty"] = to_string(certainty::unknown);
-      refusal.body = dump(body);
-    }
-    return refusal;
-  }
-
+  const http_request request_; ///< a copy, because the call may end before the hook
+  std::shared_ptr<waiter> to_;
   executor loop_;
-  bool is_retry_;
-  admitted then_;
-  http_reply reply_;
   std::atomic<bool> is_decided_ = false;
   std::atomic<std::thread::id> asker_ = std::this_thread::get_id(); ///< while the hook runs
-  std::function<void()> at_once_;
+  std::optional<verdict> at_once_;
 };
 
 } // namespace understudy::web::detail

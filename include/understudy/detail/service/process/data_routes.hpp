@@ -43,6 +43,9 @@ public:
     return {
       {"GET", "/admin/api", false, "", to(&data_routes::list), "",
        "returns the described commands, queries and messages"},
+      {"GET", "/admin/kinds", false, "", to(&data_routes::count_kinds),
+       "`member`, `consistency`, `max_age`, `at_least`, `timeout`",
+       "counts the names, waiting messages, dead letters and pauses of each kind"},
       {"POST", data + "call/", true, "REQUEST", to(&data_routes::call),
        "`consistency`, `max_age`, `at_least`, `timeout`",
        "sends a command or a query",
@@ -76,7 +79,7 @@ public:
        "`member`, `version`, `timeout`",
        "allows a version of the kinds that all hosts know", {.required = {"version"}}},
       {"POST", "/admin/drop-replies", false, "", to(&data_routes::drop_replies),
-       "`member`, `from`, `answers_through`, `timeout`",
+       "`member`, `from`, `answers_through`, `caller`, `timeout`",
        "deletes a batch of the stored replies of named actors, for `nodectl purge`"},
       {"POST", "/admin/purge", false, "", to(&data_routes::purge), "`through`, `timeout`",
        "deletes the stored replies of commands up to an index, and makes all nodes drop their logs",
@@ -84,6 +87,10 @@ public:
       {"POST", "/admin/compare", false, "", to(&data_routes::compare), "`timeout`",
        "makes all members compare their states at one entry, and returns its index"}};
     // clang-format on
+  }
+
+  [[nodiscard]] std::optional<std::uint16_t> first_mailboxes() const {
+    return all_.mailboxes.empty() ? std::nullopt : std::optional{all_.mailboxes.front().number};
   }
 
   /// Streams topics for a route of the application.
@@ -176,6 +183,10 @@ private:
                          "service needs --admin-token-file or --insecure",
                          may_be_retry(asked)));
     return is_allowed;
+  }
+
+  void count_kinds(const http_request& asked, const http_reply& reply) {
+    ask_mailboxes("count_kinds", {}, asked, reply);
   }
 
   void show_actor(const http_request& asked, const http_reply& reply) {
@@ -273,9 +284,11 @@ private:
   void drop_replies(const http_request& asked, const http_reply& reply) {
     if (const auto good = check_no_dispute(); !good)
       return reply(error_answer(good.error()));
+    const name_value from{"from", value_of(asked, "from").value_or("0")};
+    if (const auto caller = asked.parameter("caller"))
+      return ask_mailboxes("drop_replies_of", {from, {"caller", *caller}}, asked, reply);
     ask_mailboxes("drop_replies",
-                  {{"from", value_of(asked, "from").value_or("0")},
-                   {"answers_through", value_of(asked, "answers_through").value_or("0")}},
+                  {from, {"answers_through", value_of(asked, "answers_through").value_or("0")}},
                   asked, reply);
   }
 
@@ -331,7 +344,8 @@ private:
     for (const auto& [name, text] : texts)
       add_to_list(json, bytes_field(name, text));
     asked.body = '{' + json + '}';
-    const auto* kind = all_.kind_of(texts.front().second); // the reply to `set_state` has no name
+    // The reply to `set_state` has no name.
+    const auto* kind = texts.empty() ? nullptr : all_.kind_of(texts.front().second);
     node_.call(
         *entry, asked,
         [this, reply, kind](const http_answer& got) {

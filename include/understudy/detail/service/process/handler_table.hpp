@@ -83,7 +83,8 @@ public:
 private:
   /// Passes the first response to the loop, from any thread.
   struct open_reply {
-    open_reply(executor loop, http_reply to) : post{std::move(loop)}, reply{std::move(to)} {}
+    open_reply(executor loop, http_request asked, http_reply to)
+        : post{std::move(loop)}, request{std::move(asked)}, reply{std::move(to)} {}
     open_reply(const open_reply&) = delete;
     open_reply& operator=(const open_reply&) = delete;
     ~open_reply() {
@@ -97,12 +98,13 @@ private:
     }
 
     executor post;
+    const http_request request; ///< a copy, because the connection may end before the handler
     http_reply reply;
     std::atomic<bool> is_sent = false;
   };
 
   void call(const route_handler& serve, const http_request& asked, http_reply reply) const {
-    const auto open = std::make_shared<open_reply>(post_, std::move(reply));
+    const auto open = std::make_shared<open_reply>(post_, asked, std::move(reply));
     const auto respond = [open, life = std::weak_ptr{life_}](http_answer what) {
       if (what.more)
         what.more = [life, more = std::move(what.more)](const part_taker& take) {
@@ -110,8 +112,13 @@ private:
         };
       open->send(valid_answer(std::move(what))); // the metrics must count the status that is sent
     };
-    if (const auto thrown = thrown_by([&] { serve(asked, respond); }))
+    if (const auto thrown = thrown_by([&] { serve(open->request, respond); }))
       open->send(error_answer("internal", "the handler has thrown: " + *thrown));
+    asked.on_hang_up = std::exchange(open->request.on_hang_up, nullptr);
+    asked.give_up = [weak = std::weak_ptr{open}] {
+      if (const auto late = weak.lock())
+        late->send(error_answer("outcome_unknown", "the route has not replied"));
+    };
   }
 
   executor post_;

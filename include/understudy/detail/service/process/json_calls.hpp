@@ -49,6 +49,9 @@ public:
   using reply_taker = std::function<void(const expected<understudy::reply>&)>;
   using call_lane = understudy::detail::call_lane;
   using http_caller = understudy::detail::http_caller;
+  using admitted_caller = understudy::detail::admitted_caller;
+
+  static constexpr std::chrono::days delay_max{3'650};
 
   json_calls(std::shared_ptr<const node_body> of, io_loop& loop, const service_description& api)
       : node_{std::move(of)}, post_{loop.executor()}, open_letter_port_{api.open_letter_port} {}
@@ -98,13 +101,22 @@ public:
 
   /// Sends a message or a query of a kind.
   void call_actor(const catalog_entry& entry, std::string address, const http_request& asked,
-                  call_parameters parameters, http_reply reply, std::string caller = {}) {
+                  call_parameters parameters, http_reply reply, admitted_caller caller = {}) {
     if (!open_letter_port_)
       parameters.refuse("the service must include named.hpp where it calls describe");
     if (entry.answer)
-      ask(entry, std::move(address), asked, parameters, std::move(reply));
+      ask(entry, std::move(address), asked, parameters, std::move(reply), std::move(caller.name));
     else
       tell(entry, std::move(address), asked, parameters, std::move(reply), std::move(caller));
+  }
+
+  /// Runs a query of a kind for the hook. `then` runs in any thread.
+  void read_actor(std::uint16_t member, understudy::detail::name_query what,
+                  const std::function<void(expected<bytes>)>& then) {
+    what.timeout = limit_default;
+    port_of(member).ask(std::move(what), {}, [then](const auto& got) {
+      then(got.map([](const auto& found) { return found.body.value_or(bytes{}); }));
+    });
   }
 
   /// Replies with the events of topics. It reads only the parameters `after` and `lastEventId`.
@@ -191,9 +203,9 @@ private:
 
   /// With the parameter `delay`, it replies once the message is accepted.
   void tell(const catalog_entry& entry, std::string address, const http_request& asked,
-            call_parameters& parameters, http_reply reply, std::string caller) {
+            call_parameters& parameters, http_reply reply, admitted_caller caller) {
     const bool waits = !parameters.text("delay");
-    const auto delay = parameters.pause("delay", std::chrono::days{3'650});
+    const auto delay = parameters.pause("delay", delay_max);
     const auto limit = parameters.limit();
     const auto key = asked.header("Idempotency-Key");
     if (asked.header("Understudy-Session") || asked.header("Understudy-Number"))
@@ -215,15 +227,16 @@ private:
       reply(with_index(waits ? to.success(got->body) : http_answer{.status = 202, .body = "{}\n"},
                        got->index));
     };
-    port_of(entry).send({std::move(address), made.data, std::max(made.version, entry.since), delay,
-                         waits, limit, key.value_or(""), entry.types, caller_of(entry, asked),
-                         std::move(caller)},
-                        in_loop<understudy::reply>(std::move(then)));
+    caller.has_token = caller.has_token && key_rules_have_tokens();
+    port_of(entry.member)
+        .send({std::move(address), made.data, std::max(made.version, entry.since), delay, waits,
+               limit, key.value_or(""), entry.types, caller_of(entry, asked), std::move(caller)},
+              in_loop<understudy::reply>(std::move(then)));
   }
 
   /// Replies with 304 if the tag of the reply is still in `If-None-Match` after `wait`.
   void ask(const catalog_entry& entry, std::string address, const http_request& asked,
-           call_parameters& parameters, http_reply reply) {
+           call_parameters& parameters, http_reply reply, std::string caller) {
     const auto how = parameters.freshness();
     const auto limit = parameters.limit();
     const auto wait = parameters.pause("wait", wait_max);
@@ -247,8 +260,16 @@ private:
       reply(with_index(std::move(response), got->index));
     };
     const auto what = understudy::detail::query_for(made.data, how);
-    port_of(entry).ask({std::move(address), what, entry.answer, limit, known, wait, entry.types},
-                       hung_up, in_loop<understudy::detail::name_reply>(std::move(then)));
+    port_of(entry.member)
+        .ask({std::move(address),
+              what,
+              entry.answer,
+              limit,
+              known,
+              wait,
+              entry.types,
+              {std::move(caller)}},
+             hung_up, in_loop<understudy::detail::name_reply>(std::move(then)));
   }
 
   /// Reads `If-None-Match`. A single tag may lack its quotes. Foreign tags in a list match nothing.
@@ -272,15 +293,21 @@ private:
     return [hides = entry.is_offered] { return hidden_fields{.if_absent = hides}; };
   }
 
+  /// The status is costly, so it is read only until the switch.
+  [[nodiscard]] bool key_rules_have_tokens() {
+    constexpr std::uint32_t since = 13;
+    return protocol_ >= since || (protocol_ = status().protocol_version) >= since;
+  }
+
   static void require_repeatable(const converted_value& made, call_parameters& parameters) {
     if (auto good = made.check_repeatable(); !good)
       parameters.note(std::move(good.error()));
   }
 
-  [[nodiscard]] const understudy::detail::letter_port& port_of(const catalog_entry& entry) {
-    auto& port = ports_[entry.member];
+  [[nodiscard]] const understudy::detail::letter_port& port_of(std::uint16_t member) {
+    auto& port = ports_[member];
     if (!port.send)
-      port = open_letter_port_(node_, entry.member);
+      port = open_letter_port_(node_, member);
     return port;
   }
 
@@ -302,6 +329,7 @@ private:
   executor post_;
   understudy::detail::letter_port_opener open_letter_port_;
   std::map<std::uint16_t, understudy::detail::letter_port> ports_;
+  std::uint32_t protocol_ = 0;
 };
 
 } // namespace understudy::web::detail

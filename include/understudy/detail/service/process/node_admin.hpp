@@ -46,7 +46,7 @@ public:
 
   void bootstrap(interval limit, taker<void> then) override {
     const auto now = clock::now();
-    try_bootstrap(now + std::min(limit / 2, seeds_limit), now + limit, then);
+    try_bootstrap(now + limit - std::min(limit / 2, forming_time), now + limit, then);
   }
 
   void trust(interval limit, taker<bool> then) override {
@@ -137,8 +137,8 @@ private:
   /// A survey waits 500 ms for silent members, and `nodectl top` waits a second for this node.
   static constexpr interval survey_limit = std::chrono::milliseconds{800};
 
-  /// Time for which a bootstrap waits for seeds that have started just before it.
-  static constexpr interval seeds_limit = std::chrono::seconds{5};
+  /// The end of a bootstrap's timeout, in which it no longer waits for seeds.
+  static constexpr interval forming_time = std::chrono::seconds{2};
 
   void try_bootstrap(clock::time_point last_try, clock::time_point end, const taker<void>& then) {
     const auto report = [then](bool exists) {
@@ -153,6 +153,8 @@ private:
         report(false);
       else if (taken.error().code == errc::no_seed_answers && clock::now() < last_try)
         loop_.after(10 * look_every, [=, this] { try_bootstrap(last_try, end, then); });
+      else if (taken.error().code == errc::cluster_exists)
+        then(fail_publicly(errc::cluster_exists, taken.error().detail));
       else
         then(fail(errc::rejected, taken.error().detail));
     });

@@ -10,7 +10,7 @@
 #include <understudy/detail/service/http/session_routes.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/schema.hpp>
-#include <understudy/detail/service/process/call_decider.hpp>
+#include <understudy/detail/service/process/caller_gate.hpp>
 #include <understudy/detail/service/process/json_calls.hpp>
 
 #include <algorithm>
@@ -21,15 +21,13 @@
 
 namespace understudy::web::detail {
 
-/// Decides a call, and then calls the second argument or replies.
-using offer_gate = std::function<void(offered_call, admitted, http_reply)>;
-
 /// It never changes, so any thread may call it.
 class offered_routes {
 public:
   explicit offered_routes(std::vector<catalog_entry> offers) : offers_{std::move(offers)} {
     for (const auto& one : offers_)
-      routes_.push_back(one.is == sort::stream ? stream_route_of(one) : route_of(one));
+      if (!one.is_retired)
+        routes_.push_back(one.is == sort::stream ? stream_route_of(one) : route_of(one));
     const catalog_entry* const none = nullptr;
     if (std::ranges::count(offers_, sort::command, &catalog_entry::is) > 0)
       routes_.insert(routes_.end(),
@@ -81,9 +79,9 @@ public:
     return found->method == "GET" ? "GET, HEAD" : found->method == "POST" ? "POST" : "PUT, DELETE";
   }
 
-  /// Returns false, and keeps `reply`, if no route has the path. `gate` may be empty.
+  /// Returns false, and keeps `reply`, if no route has the path. `gate` may be null.
   bool answer(json_calls& node, const http_request& asked, http_reply& reply,
-              const offer_gate& gate = {}) const {
+              caller_gate* gate = nullptr) const {
     if (empty())
       return false;
     auto to = actor_in(asked);
@@ -94,15 +92,18 @@ public:
       return false;
     if (!found)
       reply(found.error());
+    else if (message != offers_.end() && message->is_retired)
+      reply(error_answer("retired", "the message " + message->name + " is retired",
+                         may_be_retry(asked)));
     else if (gate && message != offers_.end())
-      call_if_admitted(node, *message, to.address, asked, std::move(reply), gate);
+      call_if_admitted(node, *message, to.address, asked, std::move(reply), *gate);
     else if (message != offers_.end())
       node.call_actor(*message, std::move(to.address), asked, call_parameters{asked},
                       std::move(reply));
     else if ((*found)->serve && (*found)->serve->is == sort::stream)
       stream(node, *(*found)->serve, asked, std::move(reply), gate);
     else if (gate && (*found)->serve)
-      call_if_admitted(node, *(*found)->serve, {}, asked, std::move(reply), gate);
+      call_if_admitted(node, *(*found)->serve, {}, asked, std::move(reply), *gate);
     else if ((*found)->serve)
       node.call(*(*found)->serve, asked, std::move(reply));
     else if ((*found)->method != "GET")
@@ -138,43 +139,32 @@ private:
   /// `address` is `KIND/NAME`, or empty for a command or a query of the state machine.
   static void call_if_admitted(json_calls& node, const catalog_entry& entry,
                                const std::string& address, const http_request& asked,
-                               http_reply reply, const offer_gate& gate) {
+                               http_reply reply, caller_gate& gate) {
     auto made = entry.encode(asked.body);
     if (!made)
       return reply(error_answer(made.error(), may_be_retry(asked)));
-    const auto then = [&node, &entry, address, &asked](std::string caller, http_reply to) {
+    const auto then = [&node, &entry, address, &asked](understudy::detail::admitted_caller caller,
+                                                       http_reply to) {
       if (entry.needs_actor())
         node.call_actor(entry, address, asked, call_parameters{asked}, std::move(to),
                         std::move(caller));
       else
         node.call(entry, asked, std::move(to));
     };
-    gate({.request = asked,
-          .offer = entry.alias(),
-          .name = address.substr(address.find('/') + 1),
-          .type = entry.type,
-          .encoded = std::move(made->data)},
-         then, std::move(reply));
-  }
-
-  /// Asks about each topic in turn, so that a hook for single topics also covers `also`.
-  void admit_topics(std::vector<std::string> left, const http_request& asked, http_reply reply,
-                    const offer_gate& gate, const std::function<void(http_reply)>& then) const {
-    if (left.empty() || !gate)
-      return then(std::move(reply));
-    const auto topic = std::move(left.back());
-    left.pop_back();
-    gate(
-        {.request = asked, .offer = offer_of(topic)->serve->name, .name = topic},
-        [this, left, &asked, &gate, then](const std::string&, http_reply to) {
-          admit_topics(left, asked, std::move(to), gate, then);
-        },
-        std::move(reply));
+    gate.admit_call({.request = asked,
+                     .offer = entry.alias(),
+                     .name = address.substr(address.find('/') + 1),
+                     .delay = entry.is == sort::message
+                                  ? call_parameters{asked}.pause("delay", json_calls::delay_max)
+                                  : interval{0},
+                     .type = entry.type,
+                     .encoded = std::move(made->data)},
+                    then, std::move(reply));
   }
 
   /// The topics of one member share their numbers, so one cursor serves them.
   void stream(json_calls& node, const catalog_entry& entry, const http_request& asked,
-              http_reply reply, const offer_gate& gate) const {
+              http_reply reply, caller_gate* gate) const {
     streamed_topics topics{{asked.path.substr(topics_path.size())}};
     std::vector<name_value> doubts; // a topic, and the hint for the case that it does not exist
     doubt_pattern(topics.names[0], doubts);
@@ -209,10 +199,15 @@ private:
     if (distinct.size() > topics_max) // the stream refuses that
       return node.stream(entry, std::move(topics), asked, std::move(reply));
     doubts.resize(std::min(doubts.size(), topics_max));
-    admit_topics({distinct.begin(), distinct.end()}, asked, std::move(reply), gate,
-                 [&node, &entry, topics, doubts, &asked](http_reply to) {
-                   open(node, entry, topics, doubts, asked, std::move(to));
-                 });
+    const auto then = [&node, &entry, topics, doubts, &asked](http_reply to) {
+      open(node, entry, topics, doubts, asked, std::move(to));
+    };
+    if (!gate)
+      return then(std::move(reply));
+    caller_gate::topic_list all;
+    for (const auto& name : distinct)
+      all.emplace_back(offer_of(name)->serve->name, name);
+    gate->admit_stream(asked, all, then, reply);
   }
 
   /// Opens the stream, unless one of the doubtful topics does not exist.

@@ -37,13 +37,17 @@
 namespace understudy::web {
 
 /// Returns the page of a node. Its viewers receive an error if the node's actors are stuck.
-inline async_page page_of(const any_node& node, io_loop& loop, page::access how) {
+inline async_page page_of(const any_node& node, io_loop& loop, page::access how,
+                          bool is_public = false) {
   using survey = expected<cluster_survey>;
-  const auto ask = [calls = node.async(loop.executor()), &loop](member_id without,
-                                                                std::function<void(survey)> then) {
+  const auto ask = [calls = node.async(loop.executor()), &loop,
+                    is_public](member_id without, std::function<void(survey)> then) {
     calls.survey(without).then(loop.within<survey>(
         2 * async_page::period, fail_publicly(errc::timed_out, "the node did not reply in time"),
-        std::move(then)));
+        [is_public, then = std::move(then)](survey all) {
+          then(all && is_public ? understudy::detail::public_view(std::move(*all))
+                                : std::move(all));
+        }));
   };
   return async_page{ask, how};
 }
@@ -63,9 +67,9 @@ public:
     for (const auto& path : offered.paths()) // a rate needs a sample before the first request
       by_route_.try_emplace(path);
     if (options.authorize)
-      gate_ = [this, &guard](offered_call call, detail::admitted then, http_reply reply) {
-        authorize(guard, std::move(call), std::move(then), std::move(reply));
-      };
+      gate_ = std::make_shared<detail::caller_gate>(
+          in, options, guard, [this] { return has_started_ = has_started_ || !may_lack_routes(); },
+          actor_reader(api));
   }
 
   /// This object must exist until it has called `reply`.
@@ -81,7 +85,8 @@ public:
     if (handler)
       handlers.answer(asked, reply);
     else if (is_probe(asked)
-             || !(offered_.answer(calls_, asked, reply, gate_) || handlers.answer(asked, reply)))
+             || !(offered_.answer(calls_, asked, reply, gate_.get())
+                  || handlers.answer(asked, reply)))
       answer_built_in(false, asked, std::move(reply));
   }
 
@@ -140,21 +145,19 @@ public:
   detail::handler_table handlers;
 
 private:
-  void authorize(const port_guard& guard, offered_call call, detail::admitted then,
-                 http_reply reply) {
-    const auto& asked = call.request;
-    has_started_ = has_started_ || !may_lack_routes();
-    if (!has_started_)
-      return detail::with_retry_event(asked, std::move(reply))(
-          error_answer("not_ready", "the application is not ready", may_be_retry(asked)));
-    // Sessions belong to no caller, so one customer could use up the numbers of another.
-    const bool has_right = guard.has_right(asked);
-    if (!has_right && asked.header("Understudy-Session"))
-      return reply(error_answer("forbidden", "a session needs the token of the port", true));
-    call.has_token = has_right && !options_.probe_access.token_file.empty();
-    call.body = context_.body;
-    detail::open_decision::ask(options_.authorize, call, context_.loop.executor(), std::move(then),
-                               std::move(reply));
+  /// Returns the function behind `offered_call::query`, which may outlive this object.
+  [[nodiscard]] detail::actor_reader actor_reader(const service_description& api) {
+    const auto member = api.open_letter_port ? data_.first_mailboxes() : std::nullopt;
+    return [this, member, post = context_.loop.executor(), life = std::weak_ptr{life_}](auto what,
+                                                                                        auto then) {
+      post([=, this] {
+        if (member && !life.expired())
+          calls_.read_actor(*member, what, then);
+        else
+          static_cast<void>(thrown_by(
+              [&] { then(fail(errc::stopped, "the service has stopped, or describes no kind")); }));
+      });
+    };
   }
 
   void answer_built_in(bool is_admin, const http_request& asked, http_reply reply) {
@@ -163,12 +166,14 @@ private:
       note_readiness();
     if ((is_admin || own_) && (asked.path == "/ui" || asked.path.starts_with("/ui/"))
         && (asked.method == "GET" || asked.method == "HEAD"))
-      show(is_admin ? admin_page_ : open_page_, asked.path.substr(3),
-           detail::with_retry_event(asked, std::move(reply)));
+      show(!is_admin                  ? open_page_
+           : asked.hides_private_text ? reader_page_
+                                      : admin_page_,
+           asked.path.substr(3), detail::with_retry_event(asked, std::move(reply)));
     else if (!is_admin && own_)
       own_->answer(asked, std::move(reply));
     else if (is_admin ? is_state : is_probe(asked))
-      reply(or_internal_error([&] { return state_for(asked.path); }));
+      reply(or_internal_error([&] { return state_for(asked); }));
     else if (is_admin)
       admin_routes_.answer(asked, std::move(reply));
     else
@@ -194,10 +199,13 @@ private:
       if (!draining_ && options_.is_ready && !options_.is_ready())
         why = "the application is not ready";
     });
-    node.body().note_service(draining_, thrown
-                                            ? understudy::detail::partly_public(
-                                                  errc::busy, "is_ready has thrown", ": " + *thrown)
-                                            : public_failure(errc::busy, why));
+    node_status ports;
+    context_.add_port_certificates(ports);
+    node.body().note_service(draining_,
+                             thrown ? understudy::detail::partly_public(
+                                          errc::busy, "is_ready has thrown", ": " + *thrown)
+                                    : public_failure(errc::busy, why),
+                             ports.token_problem);
   }
 
   [[nodiscard]] http_answer missing_route(bool is_retry) const {
@@ -215,14 +223,17 @@ private:
                         is_retry);
   }
 
-  [[nodiscard]] http_answer state_for(const std::string& path) {
+  [[nodiscard]] http_answer state_for(const http_request& asked) {
+    const auto& path = asked.path;
     auto now = node.status();
     if (path == "/livez")
       return live_answer(now);
     if (path == "/readyz")
       return ready_answer(now, draining_);
     if (path == "/status")
-      return {.body = dump(status_as_json(now, draining_))};
+      return {
+          .body = dump(status_as_json(
+              asked.hides_private_text ? understudy::detail::public_view(now) : now, draining_))};
     context_.add_port_certificates(now);
     auto all = node_metrics(now, process_metrics(measure_process(context_.counters.begun)));
     std::ranges::move(http_metrics(context_.counters, &by_route_), std::back_inserter(all));
@@ -247,8 +258,8 @@ private:
   }
 
   std::string metric_errors_;
-  detail::offer_gate gate_;
-  bool has_started_ = false; ///< the application has been ready
+  std::shared_ptr<detail::caller_gate> gate_; ///< null without a hook
+  bool has_started_ = false;                  ///< the application has been ready
   route_context context_;
   detail::counters_by_route by_route_;
   const admin_options& options_;
@@ -261,8 +272,10 @@ private:
   detail::data_routes data_;
   admin_api admin_routes_{admin_, data_.routes()};
   async_page admin_page_ = page_of(node, context_.loop, page::access::admin);
+  async_page reader_page_ = page_of(node, context_.loop, page::access::admin, true);
   async_page open_page_ = page_of(node, context_.loop, page::access::open);
   std::unique_ptr<own_routes> own_;
+  const std::shared_ptr<bool> life_ = std::make_shared<bool>();
 };
 
 } // namespace understudy::web

@@ -156,7 +156,8 @@ private:
          {name + "-token-file", &o.token_file, "demand a bearer token from this file", "FILE"},
          {name + "-read-token-file", &o.read_token_file, "tokens that only read", "FILE"},
          {name + "-url", &o.url, "URL at which browsers reach the port", "URL"},
-         {name + "-allow-origin", &o.allowed_origins, "origin of web pages (CORS), or *", "URL"}});
+         {name + "-allow-origin", &o.allowed_origins, "origin of web pages (CORS), or *", "URL"},
+         {name + "-allow-host", &o.allowed_hosts, "further name of a port on loopback", "NAME"}});
   }
 
   void doubt_if(bool is_odd, const std::string& why) {

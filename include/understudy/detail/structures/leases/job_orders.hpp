@@ -111,7 +111,7 @@ public:
     const auto then = [this, call, own](auto got) {
       if (got)
         this->take(*got, call, own);
-      else if (got.error().code == errc::reply_too_large && call.what == lease_call::kind::ask)
+      else if (is_reply_lost(got.error().code) && call.what == lease_call::kind::ask)
         this->fetch(call, own);
       else
         own.take_result(tl::unexpected{got.error()});

@@ -24,6 +24,11 @@ public:
   /// All commands must use one session, which keeps their order.
   virtual void call(request_body what, interval deadline, taker then) = 0;
 
+  /// Sends a query that follows the log, and that no caller has asked for.
+  virtual void poll(query what, interval deadline, taker then) {
+    call(std::move(what), deadline, std::move(then));
+  }
+
   /// Returns false if only a failure may delay a poll, because time stands still meanwhile.
   [[nodiscard]] virtual bool slows_futile_queries() const { return true; }
 

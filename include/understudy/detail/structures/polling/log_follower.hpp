@@ -112,7 +112,7 @@ private:
     UNDERSTUDY_ASSERT(after.value_or(index_) <= index_, "a poll skips no entry");
     is_polling_ = true;
     needed_ = has_more_ ? index_ : after.value_or(index_).next();
-    driver_.call(
+    driver_.poll(
         asks_leader_ ? query{std::move(encoded)}
                      : query{std::move(encoded), consistency::session, needed_, terms_.quiet_max},
         terms_.deadline,
@@ -154,7 +154,7 @@ private:
   void probe() {
     if (std::exchange(is_probing_, true))
       return;
-    driver_.call(query{terms_.probe}, read_limit,
+    driver_.poll(query{terms_.probe}, read_limit,
                  [this, round = round_, known = index_](const expected<reply>& got, instant now) {
                    UNDERSTUDY_ASSERT(is_probing_, "a probe has one result");
                    UNDERSTUDY_ASSERT(index_ >= known, "only a probe lowers the position");

@@ -6,7 +6,8 @@
 ///
 /// Each topic has a horizon, which is the number of its newest dropped event. All forgotten topics
 /// share one horizon. An erased topic is forgotten only when its newest event would have been
-/// dropped anyway. Otherwise an erasure would end the readers of all empty topics.
+/// dropped anyway. Otherwise an erasure would end the readers of all empty topics. From version 2
+/// on, a *stand-in* with a digest of its name takes its place until then.
 
 #include <understudy/core/cow_map.hpp>
 #include <understudy/core/cow_set.hpp>
@@ -62,6 +63,7 @@ public:
   }
 
   topic_limits limits;
+  bool hides_erased = false; ///< version 2 is in use
 
 private:
   struct event_row {
@@ -94,6 +96,12 @@ private:
     return 256 + 2 * topic.size();
   }
 
+  [[nodiscard]] static std::string stand_in_for(const std::string& topic);
+  [[nodiscard]] bool is_stand_in(const std::string& topic) const;
+  /// Has no effect unless only `from` exists.
+  void rename(const std::string& from, const std::string& to);
+  /// Returns true if further topics are left.
+  bool hide_erased(const topic_requests::erase& what);
   void drop_first(const std::string& topic, const dropper& drop);
   [[nodiscard]] bool is_erased_topic_oldest() const;
   [[nodiscard]] std::optional<std::vector<std::string>> changed_after(const topic_cursor& known,

@@ -20,10 +20,11 @@ struct request_place {
 };
 
 /// Calls `visit(R{}, place)` for each command or message of `T`, and then for each query.
+/// Skips the retired messages.
 template <class T, class Visit> void for_each_request(Visit visit) {
   const auto visit_all = [&]<template <class...> class List, class... Rs>(
                              List<Rs...>, [[maybe_unused]] request_place at) {
-    ((++at.number, visit(Rs{}, at)), ...);
+    ((++at.number, understudy::detail::is_retired<Rs> ? void() : visit(Rs{}, at)), ...);
   };
   if constexpr (state_machine<T>)
     visit_all(typename T::commands{}, {"command", 0});

@@ -54,7 +54,11 @@ public:
   /// own. A node without a leader then keeps waiting, because they may only pause.
   [[nodiscard]] bool is_needed(const monitor_context& s, const silences& silent) const {
     const auto may_run = [&](member_id id) { return id != s.self && !s.signs.has_ended(id); };
-    const auto runs = [&](member_id id) { return may_run(id) && !silent.contains(id); };
+    // Followers have no connections to each other, so this node may notice only one silent voter.
+    const bool is_unsure = std::ranges::any_of(
+        s.roster().voters, [&](member_id id) { return may_run(id) && s.signs.has_timed_out(id); });
+    const auto runs
+        = [&](member_id id) { return may_run(id) && !silent.contains(id) && !is_unsure; };
     const auto needs_vote = [&](const configuration& in) {
       return has_vote(in, s.self) && !remainder_has_majority(in, runs)
              && quorum_of(in, [&](member_id id) { return id == s.self || may_run(id); });
@@ -101,7 +105,7 @@ public:
     const auto& in = s.roster();
     const auto continues = [&](const member& m) {
       return m.id != s.self && m.status == standing::present && !m.stopping
-             && !silent.contains(m.id);
+             && !silent.contains(m.id) && !s.signs.has_timed_out(m.id);
     };
     if (!find(in, s.self) || std::ranges::none_of(in.members, continues))
       return {};

@@ -399,7 +399,22 @@ UNDERSTUDY_SEAM mail::usage mailboxes::apply(const set_limits& c, const applied_
 UNDERSTUDY_SEAM mail::drop_replies::reply mailboxes::apply(const mail::drop_replies& c,
                                                            const applied_at&) {
   require_version(6);
-  return {all_.keys.drop_replies(c.from), all_.answers.drop_replies(c.answers_through)};
+  return {detail::drop_key_replies(all_, c.from).rest,
+          all_.answers.drop_replies(c.answers_through)};
+}
+
+UNDERSTUDY_SEAM mail::drop_replies_of::reply mailboxes::apply(const mail::drop_replies_of& c,
+                                                              const applied_at&) {
+  require_version(7);
+  return detail::drop_key_replies(all_, c.from, &c.caller);
+}
+
+UNDERSTUDY_SEAM mail::list_callers::reply mailboxes::query(const mail::list_callers& q) const {
+  return detail::find_callers(all_, q);
+}
+
+UNDERSTUDY_SEAM mail::count_kinds::reply mailboxes::query(const mail::count_kinds&) const {
+  return detail::count_by_kind(all_);
 }
 
 UNDERSTUDY_SEAM mail::key_usage mailboxes::apply(const set_key_limits& c, const applied_at&) {

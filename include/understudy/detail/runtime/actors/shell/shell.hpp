@@ -265,7 +265,7 @@ private:
     if (const auto* view = notice.as<core_view>()) {
       post_changes(from, supervisor(),
                    shared_->peers.learn(view->committed.content, view->newest.content));
-      shared_->board.update([&](status_notes& notes) { notes.core = *view; });
+      shared_->board.update([&](status_notes& notes) { notes.take(*view); });
       if (const auto commit = commit_report_of(*view); commit && shared_->views)
         shared_->views->note(*commit);
     } else if (const auto* entered = notice.as<entered_cluster>();

@@ -65,6 +65,12 @@ public:
     expire();
   }
 
+  /// Ends the wait for a reply that the application owes.
+  void give_up() {
+    if (phase_ == phase::answering && request().give_up)
+      std::exchange(request().give_up, nullptr)();
+  }
+
   /// Call it when the port begins to drain or closes.
   void wind_down() {
     if (list_ == &port_.streams && phase_ == phase::awaiting_part)
@@ -265,6 +271,8 @@ private:
       *left_after_ = std::max<interval>(clock::now() - asked_at_, interval{1});
     if (request().on_hang_up)
       std::exchange(request().on_hang_up, nullptr)();
+    if (!input_ended_)
+      give_up();
   }
 
   // -- responses ----------------------------------------------------------------------------------

@@ -80,6 +80,14 @@ private:
   }
 
   void call(request_body what, interval deadline, call_driver::taker then) override {
+    call_in(lane, std::move(what), deadline, std::move(then));
+  }
+
+  void poll(query what, interval deadline, call_driver::taker then) override {
+    call_in(call_lane::hosts, std::move(what), deadline, std::move(then));
+  }
+
+  void call_in(call_lane line, request_body what, interval deadline, call_driver::taker then) {
     call_slot slot{std::holds_alternative<command>(what),
                    [this, to = forget_type(ctrl()), then = std::move(then)](expected<reply>&& got) {
                      post_from_outside(to, actor_task{[this, then, got = std::move(got)] {
@@ -87,7 +95,7 @@ private:
                                        }});
                    }};
     slot.mark_urgent(); // the hosts and senders of other nodes wait
-    slot.use_lane(lane);
+    slot.use_lane(line);
     expected<request_body> routed = std::move(what);
     if (source.route)
       address_to(*source.route, routed);

@@ -4,6 +4,7 @@
 /// \file
 /// Implements `event_index`.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/structures/tables/event_index.hpp>
 #include <understudy/structures/checks.hpp>
@@ -11,11 +12,49 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace understudy::structures::detail {
+
+// -- stand-ins ------------------------------------------------------------------------------------
+
+inline constexpr std::string_view stand_in_mark{"\0erased ", 8};
+
+UNDERSTUDY_SEAM std::string event_index::stand_in_for(const std::string& topic) {
+  return std::string{stand_in_mark} + std::to_string(digest_of(std::as_bytes(std::span{topic})));
+}
+
+UNDERSTUDY_SEAM bool event_index::is_stand_in(const std::string& topic) const {
+  return hides_erased && topic.starts_with(stand_in_mark) && rows_.at(topic).kept.events == 0;
+}
+
+UNDERSTUDY_SEAM void event_index::rename(const std::string& from, const std::string& to) {
+  const auto* found = std::as_const(rows_).find_value(from);
+  if (!found || found->kept.events > 0 || rows_.contains(to))
+    return;
+  const auto row = *found;
+  bytes_ += overhead(to) - overhead(from);
+  by_newest_.insert_or_assign(row.kept.newest, to);
+  rows_.erase(from);
+  rows_.insert_or_assign(to, row);
+}
+
+UNDERSTUDY_SEAM bool event_index::hide_erased(const topic_requests::erase& what) {
+  std::vector<std::string> names;
+  for (auto i = std::as_const(rows_).lower_bound(what.topic);
+       i != rows_.cend() && names.size() < what.events_max
+       && (what.is_prefix ? i->first.starts_with(what.topic) : i->first == what.topic);
+       ++i)
+    if (!is_stand_in(i->first))
+      names.push_back(i->first);
+  for (const auto& name : names)
+    rename(name, stand_in_for(name));
+  return names.size() == what.events_max;
+}
 
 // -- changes --------------------------------------------------------------------------------------
 
@@ -30,6 +69,8 @@ UNDERSTUDY_SEAM event_number event_index::add(const std::string& topic, std::uin
   // This bounds the work of one command after a limit was lowered.
   const auto bytes_min = bytes_ - std::min<std::uint64_t>(bytes_, 1 << 20);
   const event_number number{numbers_.draw(at)};
+  if (hides_erased && !rows_.contains(topic))
+    rename(stand_in_for(topic), topic);
   auto& [kept, stamp] = rows_[topic];
   if (by_newest_.erase(kept.newest) == 0) {
     kept.horizon = horizon_;
@@ -58,7 +99,7 @@ UNDERSTUDY_SEAM topic_requests::erase::reply event_index::erase(const topic_requ
         = next != by_topic_.end()
           && (what.is_prefix ? next->first.starts_with(what.topic) : next->first == what.topic);
     if (!has_more || count == topic_requests::erase::events_max)
-      return {count, has_more};
+      return {count, has_more || (hides_erased && hide_erased(what))};
     drop_first(std::string{next->first}, drop);
   }
 }
@@ -126,6 +167,8 @@ UNDERSTUDY_SEAM topic_page<bytes> event_index::read(const fetch_events::want& wh
                                                     std::uint64_t size,
                                                     const encoder& encode) const {
   const auto* row = rows_.find_value(what.topic);
+  if (!row && hides_erased)
+    row = rows_.find_value(stand_in_for(what.topic));
   const auto horizon = row ? row->kept.horizon : horizon_;
   const auto after = what.after.value_or(
       what.origin == understudy::detail::topic_origin::now ? newest(at) : topic_cursor{horizon});
@@ -154,7 +197,7 @@ event_index::changed_after(const topic_cursor& known, const read_at& at) const {
   std::uint64_t used = 0;
   for (auto i = by_newest_.upper_bound(known.number); i != by_newest_.end(); ++i) {
     used += 32 + i->second.size();
-    if (used > page_bytes_max)
+    if (used > page_bytes_max || is_stand_in(i->second))
       return std::nullopt;
     names.push_back(i->second);
   }
@@ -188,6 +231,8 @@ event_index::list(const topic_requests::list_topics& what) const {
   const auto count = std::clamp<std::uint32_t>(what.limit, 1, 1'000);
   for (auto i = rows_.lower_bound(std::max(what.prefix, what.after + '\0'));
        i != rows_.end() && i->first.starts_with(what.prefix) && !page.has_more; ++i) {
+    if (is_stand_in(i->first))
+      continue;
     page.has_more = page.items.size() == count;
     if (const auto& kept = i->second.kept; !page.has_more)
       page.items.push_back({i->first, kept.events, kept.bytes, kept.newest});
