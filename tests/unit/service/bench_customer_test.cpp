@@ -48,7 +48,8 @@ void authorize(const web::offered_call& call, const web::decision& decide) {
 }
 
 TEST_CASE("a customer of the bench passes the hook, which can look an actor up") {
-  testing::actor_bench<desk> bench;
+  testing::actor_bench bench;
+  REQUIRE(bench.host({structures::kind<desk>()}));
   testing::customer ann{bench, authorize, {.headers = {{"User", "ann"}}}};
   testing::customer bob{bench, authorize, {.headers = {{"User", "bob"}}}};
   testing::customer stranger{bench, authorize};

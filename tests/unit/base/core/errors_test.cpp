@@ -61,6 +61,7 @@ constexpr bool is_listed(errc code) {
   case errc::directory_outdated:
   case errc::history_lost:
   case errc::out_of_order:
+  case errc::reply_purged:
   case errc::outcome_unknown:
     return true;
   }
@@ -81,8 +82,8 @@ TEST_CASE("every error has a name of its own") {
     ++listed;
     names.insert(name);
   }
-  CHECK(listed == 45);
-  CHECK(names.size() == 45);
+  CHECK(listed == 46);
+  CHECK(names.size() == 46);
 }
 
 TEST_CASE("only an unknown outcome is uncertain") {

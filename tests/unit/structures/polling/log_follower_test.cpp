@@ -24,7 +24,7 @@ struct count {
 
 /// Its follower begins at the entry 10.
 struct scene : understudy::detail::call_driver {
-  scene() { poll(at(10)); }
+  scene() { step_once(at(10)); }
   virtual ~scene() = default;
 
   void call(request_body what, interval, taker then) override {
@@ -43,7 +43,7 @@ struct scene : understudy::detail::call_driver {
     log.poll<count>({}, [](const auto&, log_index, instant) { return false; });
   }
 
-  void poll(const expected<reply>& result, interval after = 1s) {
+  void step_once(const expected<reply>& result, interval after = 1s) {
     begin_poll(after);
     end_poll(result, now);
   }
@@ -64,32 +64,32 @@ struct scene : understudy::detail::call_driver {
 };
 
 TEST_CASE_FIXTURE(scene, "a probe that fails after a successful poll raises no doubt") {
-  poll(fail(errc::timed_out));
-  poll(at(11));
+  step_once(fail(errc::timed_out));
+  step_once(at(11));
   probe(fail(errc::no_leader));
   CHECK_FALSE(log.doubt_at(now));
 }
 
 TEST_CASE_FIXTURE(scene, "doubts interrupt after two seconds, and end with an idle log") {
   for (const std::string wanted : {"", "", "interrupted"}) {
-    poll(fail(errc::timed_out));
+    step_once(fail(errc::timed_out));
     probe(at(11));
     CHECK(reports == wanted);
   }
   CHECK(log.doubt_at(now)->why.code == errc::stale);
   CHECK_FALSE(log.doubt_at(now + 4s));
-  poll(fail(errc::timed_out));
+  step_once(fail(errc::timed_out));
   probe(at(10));
   CHECK_FALSE(log.doubt_at(now));
 }
 
 TEST_CASE_FIXTURE(scene, "a leader with a shorter log is of a new cluster") {
-  poll(fail(errc::timed_out));
+  step_once(fail(errc::timed_out));
   begin_poll();
   probe(at(9));
   CHECK(reports == "new cluster");
   end_poll(at(11), now); // of the old cluster
-  poll(at(9));
+  step_once(at(9));
   CHECK(polled.at_least.value == 1);
   CHECK(log.index().value == 9);
 }
@@ -97,10 +97,10 @@ TEST_CASE_FIXTURE(scene, "a leader with a shorter log is of a new cluster") {
 TEST_CASE_FIXTURE(scene, "only the leader's refusal is final") {
   for (const auto& of_leader : {expected<reply>{at(20)}, expected<reply>{fail(errc::no_leader)},
                                 expected<reply>{fail(errc::rejected)}}) {
-    poll(fail(errc::version_not_in_use));
+    step_once(fail(errc::version_not_in_use));
     CHECK(polled.consistency == consistency::session);
     CHECK(reports.empty());
-    poll(of_leader);
+    step_once(of_leader);
     CHECK(polled.consistency == consistency::linearizable);
   }
   CHECK(reports == "rejected");
@@ -108,21 +108,21 @@ TEST_CASE_FIXTURE(scene, "only the leader's refusal is final") {
 
 TEST_CASE_FIXTURE(scene, "a follower outlasts a re-entry, and ends with its node") {
   is_evicted = true;
-  poll(fail(errc::stopped));
-  poll(fail(errc::removed));
+  step_once(fail(errc::stopped));
+  step_once(fail(errc::removed));
   CHECK_FALSE(log.is_free(now));
   CHECK(reports.empty());
   is_evicted = false;
-  poll(fail(errc::stopped));
+  step_once(fail(errc::stopped));
   CHECK(reports == "stopped");
 }
 
 TEST_CASE_FIXTURE(scene, "quick polls without news slow down, by at most 5 ms") {
   for (std::uint64_t i = 1; i <= 100; ++i) {
-    poll(at(10 + i), 5ms);
+    step_once(at(10 + i), 5ms);
     CHECK(log.is_free(now) == (i <= 32));
   }
-  poll(at(200));
+  step_once(at(200));
   CHECK(log.is_free(now));
 }
 
