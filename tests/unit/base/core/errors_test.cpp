@@ -117,9 +117,9 @@ TEST_CASE("had_no_effect is false for each error after which a command may have 
   for (const auto& [code, name] : detail::errc_names)
     if (!had_no_effect(code))
       others.append(name).append(" ");
-  CHECK(
-      others
-      == "none session_unknown sequence_reused already_answered reply_too_large outcome_unknown ");
+  CHECK(others
+        == "none session_unknown sequence_reused already_answered reply_too_large reply_purged "
+           "outcome_unknown ");
 }
 
 TEST_CASE("a text is private unless its author makes it public") {

@@ -79,7 +79,7 @@ TEST_CASE("C6: the retry of a command whose reply is purged is not applied") {
   REQUIRE(d.run(request({7}, 1), "secret"));
   d.table.purge({1});
   CHECK(d.table.find({7})->replies.stored_bytes() == 0);
-  CHECK(code_of(d.run(request({7}, 1))) == errc::reply_too_large);
+  CHECK(code_of(d.run(request({7}, 1))) == errc::reply_purged);
   CHECK(d.applied == 1);
 }
 

@@ -303,7 +303,9 @@ TEST_CASE("whichever call fails during a start, the next start finds all data (D
     }
     check_data(start(failing->after_crash(lose_unsynced())));
   });
-  CHECK(started == 4); // the other copy replaces a ballot that cannot be opened or read (D9)
+  // The other copy replaces a ballot that cannot be opened or read (D9). A mark of unknown
+  // size is allocated again.
+  CHECK(started == 4 + 1);
 }
 
 TEST_CASE("whichever call fails while files are moved aside, another attempt keeps them all") {

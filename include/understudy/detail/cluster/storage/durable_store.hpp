@@ -232,7 +232,6 @@ private:
                                                              space_)},
         streams_{layout.streams} {
     log_.leave(space_);
-    keeps_asides_ = !asides().empty(); // a snapshot may take this node past the next purge
   }
 
   static expected<durable_store> open_anyhow(std::unique_ptr<storage::directory> in,
@@ -245,13 +244,16 @@ private:
     if (!found)
       return tl::unexpected<failure>{with_remedy(std::move(found.error()))};
     const bool is_new = found->files.empty();
+    const bool has_asides = found->files.asides > 0;
     auto parts = storage::restore_store(*in, std::move(*found), layout);
     if (!parts) {
       if (is_new)
         storage::undo_new(*in);
       return tl::unexpected<failure>{parts.error()};
     }
-    return durable_store{std::move(in), std::move(*parts), layout};
+    durable_store made{std::move(in), std::move(*parts), layout};
+    made.keeps_asides_ = has_asides; // a snapshot may take this node past the next purge
+    return made;
   }
 
   /// Adds instructions for replacing the node to a `storage_damaged` error.

@@ -365,7 +365,8 @@ private:
     if (!c.from.is_last_hop() && !c.from.is_relayed()
         && !(asked && asked->kind == query_kind::watch)) {
       ++calls_.counters().taken;
-      if ((asked || std::holds_alternative<command>(c.body)) && !detail::goes_first(c.lane))
+      if ((asked ? asked->kind == query_kind::application : std::holds_alternative<command>(c.body))
+          && !detail::goes_first(c.lane))
         ++calls_.counters().asked;
     }
     if (asked && asked->consistency != consistency::linearizable)

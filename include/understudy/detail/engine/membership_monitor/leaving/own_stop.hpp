@@ -54,11 +54,8 @@ public:
   /// own. A node without a leader then keeps waiting, because they may only pause.
   [[nodiscard]] bool is_needed(const monitor_context& s, const silences& silent) const {
     const auto may_run = [&](member_id id) { return id != s.self && !s.signs.has_ended(id); };
-    // Followers have no connections to each other, so this node may notice only one silent voter.
-    const bool is_unsure = std::ranges::any_of(
-        s.roster().voters, [&](member_id id) { return may_run(id) && s.signs.has_timed_out(id); });
     const auto runs
-        = [&](member_id id) { return may_run(id) && !silent.contains(id) && !is_unsure; };
+        = [&](member_id id) { return may_run(id) && !silent.contains(id) && !is_unsure_; };
     const auto needs_vote = [&](const configuration& in) {
       return has_vote(in, s.self) && !remainder_has_majority(in, runs)
              && quorum_of(in, [&](member_id id) { return id == s.self || may_run(id); });
@@ -71,6 +68,9 @@ public:
   [[nodiscard]] bool settle(monitor_context& s) {
     if (!wants_mark(s))
       return true;
+    is_unsure_ = is_unsure_ || std::ranges::any_of(s.roster().voters, [&](member_id id) {
+                   return s.signs.has_timed_out(id) && !s.signs.has_ended(id);
+                 });
     const auto due_at = announced_.value_or(s.now) + gathering;
     is_due_ = s.now >= due_at;
     if (!is_due_)
@@ -133,6 +133,9 @@ private:
   std::optional<instant> announced_ = {};
   std::optional<log_index> decided_ = {}; ///< the configuration with the leader's decision
   bool is_due_ = false;
+  /// A connection to a voter has timed out. Followers have no connections to each other, so further
+  /// voters may be silent without this node's knowledge.
+  bool is_unsure_ = false;
 };
 
 } // namespace understudy::detail
