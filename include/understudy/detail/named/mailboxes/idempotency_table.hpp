@@ -192,8 +192,12 @@ private:
 
   void resize(const key& which, std::uint64_t before, std::uint64_t after) {
     bytes_ += after - before;
-    if (const auto owner = owned_keys::customer_in(which.second);
-        !owner.empty() && before != after && (by_customer_[owner] += after - before) == 0)
+    const auto owner = owned_keys::customer_in(which.second);
+    if (owner.empty() || before == after)
+      return;
+    auto& held = by_customer_[owner];
+    held += after - before;
+    if (held == 0)
       by_customer_.erase(owner);
   }
 

@@ -32,7 +32,8 @@ public:
     return {all_.get(), [all = all_, own, amount](void*) {
               const std::lock_guard later{all->mutex};
               all->total -= amount;
-              if ((own->second -= amount) == 0)
+              own->second -= amount;
+              if (own->second == 0)
                 all->held.erase(own);
             }};
   }
