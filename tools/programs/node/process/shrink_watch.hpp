@@ -21,22 +21,21 @@
 
 namespace node_program {
 
-/// Returns a thread that reads the size of the table once a second.
+/// Returns a thread that reads the size of the table once a second. A query would count as a
+/// request on the page.
 [[nodiscard]] inline std::jthread watch_for_shrinking(understudy::node<store_machine> of) {
   return std::jthread{[node = std::move(of)](const std::stop_token& stop) {
     std::mutex mutex;
     std::unique_lock lock{mutex};
     std::condition_variable_any pause;
-    const understudy::read_options local{.consistency = understudy::consistency::local};
     shrink_rule rule;
     while (!pause.wait_for(lock, stop, std::chrono::seconds{1},
                            [&] { return stop.stop_requested(); })) {
-      if (!node.status().serves())
-        continue;
-      const auto size
-          = node.query(understudy::to_member<table_member>(key_value::size{}), local).get();
-      if (size && rule.has_shrunk(size->bytes))
-        node.snapshot_now().wait();
+      const auto now = node.status();
+      for (const auto& one : now.measures.usage)
+        if (now.serves() && one.structure == "table" && one.resource == "bytes"
+            && rule.has_shrunk(one.used))
+          node.snapshot_now().wait();
     }
   }};
 }
