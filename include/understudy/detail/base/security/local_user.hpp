@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Finds the user at the other end of a TCP connection within this computer.
+/// Finds the user id that owns the peer socket of a local TCP connection.
 
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 
