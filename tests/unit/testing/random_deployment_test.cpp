@@ -10,4 +10,8 @@ TEST_CASE("L13 to L16: a scheduler that knows only readiness and stops deploys i
   test_support::run_deployments([](auto& run) { run.execute(); });
 }
 
+TEST_CASE("L14: a newcomer that no odd group needs is ready beside two stopped voters") {
+  CHECK_NOTHROW(understudy::testing::detail::random_deployment{17'160}.execute());
+}
+
 } // namespace random_deployment_test

@@ -424,6 +424,13 @@ private:
     const auto stops = [&](member_id one) { return look_up(in, one)->stopping; };
     if (group.size() % 2 == 0 && group.size() > 3 && std::ranges::count_if(group, stops) == 1)
       return; // an even group loses that seat, so the newcomer stays a listener
+    const auto has_stopped = [&](member_id one) { return stopped_.contains(one) && stops(one); };
+    const auto running = std::ssize(group) - std::ranges::count_if(group, has_stopped);
+    const auto could_pair = [&](const member& m) {
+      return m.id != id && !contains(group, m.id) && in_line(m) && run_.runs(m.id);
+    };
+    if (running % 2 == 1 && running >= 3 && std::ranges::none_of(in.members, could_pair))
+      return; // the running voters form an odd group, which a single newcomer cannot join
     for (const auto old : stopped_)
       if (votes_in(in, old) && look_up(in, old)->stopping)
         run_.fail_run("L14", name + " is ready, but " + run_.name_of(old) + " still has its seat");
