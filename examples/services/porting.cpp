@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// An ordinary stateful actor, and the same actor as a named actor that outlives its node.
+// An ordinary actor, and the same actor as a named actor that outlives its node.
 
 #include <understudy/api/node_faults.hpp>
 #include <understudy/named.hpp>
@@ -24,18 +24,17 @@ struct close_room {};
 
 // -- before ---------------------------------------------------------------------------------------
 
-struct room_state {
-  explicit room_state(caf::event_based_actor* owner) : self{owner} {}
+struct plain_room : caf::event_based_actor {
+  using event_based_actor::event_based_actor;
 
-  caf::behavior make_behavior() {
+  caf::behavior make_behavior() override {
     return {[this](const join& what) {
               players.insert(what.player);
               return static_cast<int>(players.size());
             },
-            [this](close_room) { self->quit(); }};
+            [this](close_room) { quit(); }};
   }
 
-  caf::event_based_actor* self;
   std::set<std::string> players;
 };
 
@@ -69,9 +68,11 @@ template <class Room> int enter(caf::actor_system& system, const Room& to, const
 
 using lobby_node = understudy::node<structures::mailboxes>;
 
-std::vector<lobby_node> start_three_voters(caf::actor_system& system) {
+/// The fourth node replaces a lost voter. Until then, three in-memory voters hold back each message
+/// that may have caused that loss.
+std::vector<lobby_node> start_nodes(caf::actor_system& system) {
   std::vector<lobby_node> nodes;
-  for (const char* name : {"a", "b", "c"}) {
+  for (const char* name : {"a", "b", "c", "d"}) {
     understudy::node_options options{.name = name, .found = nodes.empty()};
     if (!nodes.empty())
       options.seeds = {nodes[0]};
@@ -86,9 +87,10 @@ std::vector<lobby_node> start_three_voters(caf::actor_system& system) {
 int main() {
   understudy::config config;
   caf::actor_system system{config};
-  enter(system, system.spawn<caf::stateful_actor<room_state>>(), "ann");
+  if (enter(system, system.spawn<plain_room>(), "ann") != 1)
+    return 1;
 
-  const auto nodes = start_three_voters(system);
+  const auto nodes = start_nodes(system);
   const auto host_at = [&](const lobby_node& node) {
     return structures::spawn_host(system, node, {structures::kind<room>()}, {.lease = 2s}).value();
   };
