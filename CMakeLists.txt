@@ -75,6 +75,7 @@ endif()
 
 include(UnderstudyCompiled)
 include(UnderstudyService)
+include(UnderstudyPrecompile)
 
 # --- Our own programs -------------------------------------------------------------------------
 

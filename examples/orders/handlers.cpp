@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-// The rules of the order service. An edit here compiles only this file, which starts no node.
+// The rules of an order. An edit here compiles only this file, which needs no CAF.
 
+#include "order.hpp"
 #include "shop.hpp"
 
 namespace orders {
@@ -23,10 +24,10 @@ phase order::handle(const pay& what, const self& me) {
 void order::handle(collect, const self& me, const bank& charge) {
   if (status != phase::paying)
     return;
-  if (const auto is_charged = charge(*this, key))
+  if (const auto is_charged = charge({card, goods.count * 250LL, key}))
     enter(*is_charged ? phase::paid : phase::reserved, me);
   else if (me.age() < 10min)
-    static_cast<void>(me.retry_later(1s));
+    me.retry_later(1s);
   else
     enter(phase::in_doubt, me); // its stock stays reserved, until a clerk has asked the bank
 }
@@ -43,18 +44,6 @@ phase order::enter(phase next, const self& me) {
   if (next == phase::canceled)
     me.submit<stock>(counters::add{goods.article, goods.count});
   return status = next;
-}
-
-/// The reservation and the actor's first message commit together.
-bool shop::apply(const place& what, transaction& all) {
-  if (what.id.empty() || what.count < 1)
-    understudy::refuse("an order needs an id and a positive count");
-  if (!all.apply<placed>(counters::add{.key = what.id, .most = 1}).done)
-    return false;
-  if (!all.apply<stock>(counters::add{.key = what.article, .by = -what.count, .least = 0}).done)
-    understudy::refuse(what.article + " is out of stock");
-  all.apply<actors>(structures::letter_to<order>(what.id, order::open{what.article, what.count}));
-  return true;
 }
 
 } // namespace orders

@@ -5,6 +5,7 @@
 #include <understudy/named/bench.hpp>
 #include <understudy/testing/compatibility.hpp>
 
+#include "order.hpp"
 #include "shop.hpp"
 
 #include <functional>
@@ -32,12 +33,12 @@ struct mock_bank {
   int declined = 0;
   bool loses_replies = false;
 
-  std::optional<bool> operator()(const order& of, const std::string& key) {
-    if (of.card == "expired") {
+  std::optional<bool> operator()(const payment& what) {
+    if (what.card == "expired") {
       ++declined;
       return false;
     }
-    charges.insert(key);
+    charges.insert(what.key);
     return loses_replies ? std::nullopt : std::optional{true};
   }
 };
@@ -48,7 +49,7 @@ struct scene {
   understudy::testing::actor_bench<shop> bench{{.runs_twice = true}};
 
   scene() {
-    must(bench.host({structures::kind<order>(order::bank{std::ref(bank)})}));
+    must(bench.host<order>({}, orders::bank{std::ref(bank)}));
     must(bench.submit(understudy::to_member<stock>(counters::add{"tea", 10})));
     must(bench.submit(shop::place{.id = "42", .article = "tea", .count = 2}));
   }

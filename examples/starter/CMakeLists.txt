@@ -5,10 +5,9 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # with the scan, g++ can fail on unusual pat
 
 find_package(understudy 0.12 REQUIRED COMPONENTS service)
 
-add_executable(guest_service service.cpp)
+add_executable(guest_service service.cpp node.cpp)
 target_link_libraries(guest_service PRIVATE understudy::compiled_service)
-target_precompile_headers(guest_service PRIVATE # for quicker edits
-  <understudy/named.hpp> <understudy/service.hpp>)
+understudy_precompile(guest_service) # for quicker edits
 
 add_executable(guest_client client.cpp)
 target_link_libraries(guest_client PRIVATE understudy::compiled)

@@ -4,9 +4,10 @@
 //
 //   echo add ann tea | guest_client --seed 127.0.0.1:7101
 
+#include <understudy/named.hpp>
 #include <understudy/understudy.hpp>
 
-#include "shop.hpp"
+#include "cart.hpp"
 
 #include <iostream>
 #include <string>

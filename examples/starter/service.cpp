@@ -2,9 +2,7 @@
 //
 // One node of the shop. --help lists its options.
 
-#include <understudy/service.hpp>
-
-#include "shop.hpp"
+#include "cart.hpp"
 
 int main(int argc, char** argv) {
   return understudy::run_actors<shop, cart>(argc, argv, {.offers = {"cart/add", "cart/count"}});

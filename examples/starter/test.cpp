@@ -5,7 +5,7 @@
 
 #include <understudy/named/bench.hpp>
 
-#include "shop.hpp"
+#include "cart.hpp"
 
 #include <cstdlib>
 #include <iostream>
@@ -24,7 +24,7 @@ void must(const understudy::expected<void>& done) {
 int main() {
   understudy::testing::actor_bench<shop> bench;
   must(bench.begin_update());
-  must(bench.host({structures::kind<cart>()}));
+  must(bench.host<cart>());
   expect(bench.request<cart>("ann", cart::add{"tea"}) == 1, "a cart works before the switch");
 
   must(bench.finish_update());

@@ -18,6 +18,7 @@
 #include <understudy/detail/runtime/actors/parts/parts.ipp>
 #include <understudy/detail/runtime/actors/replica_actor.ipp>
 #include <understudy/detail/runtime/api/caf_errors.ipp>
+#include <understudy/detail/runtime/api/encoded_requests.ipp>
 #include <understudy/detail/runtime/api/machine_messages.ipp>
 #include <understudy/detail/runtime/api/member_route.ipp>
 #include <understudy/detail/runtime/api/message_code.ipp>

@@ -12,10 +12,13 @@
 #include <understudy/detail/base/core/log/snapshot.ipp>
 #include <understudy/detail/base/core/tools/bytes.ipp>
 #include <understudy/detail/base/core/versions/service_name.ipp>
+#include <understudy/detail/base/machine/kind_outline.ipp>
+#include <understudy/detail/base/machine/request_entries.ipp>
 #include <understudy/detail/base/security/cluster_key.ipp>
 #include <understudy/detail/base/security/credentials.ipp>
 #include <understudy/detail/base/wire/description.ipp>
 #include <understudy/detail/base/wire/layout.ipp>
+#include <understudy/detail/base/wire/request.ipp>
 #include <understudy/detail/base/wire/versioned.ipp>
 #include <understudy/detail/named/mailboxes/compiled/mailboxes.ipp>
 #include <understudy/detail/runtime/observe/events.ipp>

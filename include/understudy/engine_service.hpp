@@ -8,6 +8,7 @@
 #error "a program that includes the engine in one file needs -DUNDERSTUDY_COMPILED in all its files"
 #endif
 
+#include <understudy/detail/service/actors/compiled/actors_service.ipp>
 #include <understudy/detail/service/admin/admin_table.ipp>
 #include <understudy/detail/service/http/http_server.ipp>
 #include <understudy/detail/service/http/io_loop.ipp>

@@ -9,6 +9,4 @@
 #endif
 
 #include <understudy/detail/testing/releases/compatibility.ipp>
-#include <understudy/detail/testing/scripts/play.ipp>
 #include <understudy/detail/testing/simulator/simulated_run.ipp>
-#include <understudy/detail/testing/sweeps/sweep.ipp>

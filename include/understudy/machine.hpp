@@ -365,34 +365,16 @@ template <asked_and_answered R>
 
 namespace detail {
 
-[[nodiscard, gnu::cold]] inline auto unknown_fields(std::string_view what, std::uint32_t version) {
-  return fail_publicly(errc::version_not_in_use,
-                       "the " + std::string{what} + " sets fields of version "
-                           + std::to_string(version) + ", which this build lacks");
-}
-
-[[nodiscard, gnu::cold]] inline auto unknown_tag(std::string_view what, std::size_t tag,
-                                                 std::size_t known) {
-  return tl::unexpected{caused_by(what == "query" ? cause::unknown_query : cause::none,
-                                  errc::undecodable,
-                                  std::string{what} + ": tag " + std::to_string(tag)
-                                      + ", and this version knows " + std::to_string(known))};
-}
-
 /// With `any_fields`, only `R` can show whether this build knows the version of the request.
 template <class Result, class R, class Use>
 [[nodiscard]] expected<Result> read_and_use(const wire::request_parts& parts, std::string_view what,
                                             Use& use, std::uint32_t version = 1) {
-  if constexpr (is_retired<R>)
-    return fail_publicly(errc::rejected,
-                         "the message " + std::string{R::message_name} + " is retired");
   R asked{};
-  std::uint32_t newest = 1;
-  auto read = wire::decode_in(parts.version, parts.body, what, asked, &newest, parts.protocol);
-  if (version == any_fields && newest < parts.version)
-    return unknown_fields(what, parts.version);
-  if (!read)
-    return tl::unexpected{published(std::move(read.error()))};
+  if (auto read = wire::detail::read_fields(parts, what,
+                                            wire::detail::value_reader{__builtin_addressof(asked)},
+                                            version == any_fields);
+      !read)
+    return tl::unexpected{std::move(read.error())};
   return use(std::as_const(asked));
 }
 
@@ -401,21 +383,17 @@ template <class Result, class R, class Use>
 template <class Result, template <class...> class List, class... Rs, class Use>
 [[nodiscard]] expected<Result> dispatch(List<Rs...>, std::span<const std::byte> encoded,
                                         std::string_view what, std::uint32_t version, Use use) {
-  const auto parts = wire::split_request(encoded);
+  auto parts = wire::detail::split_listed(encoded, what, version, sizeof...(Rs));
   if (!parts)
-    return fail_publicly(errc::undecodable, std::string{what} + ": has no tag");
-  if (parts->version > version)
-    return fail_publicly(
-        errc::version_not_in_use,
-        "the " + std::string{what} + " sets fields of version " + std::to_string(parts->version)
-            + " of the state machine, but its receiver uses version " + std::to_string(version));
+    return tl::unexpected{std::move(parts.error())};
   static constexpr std::array<expected<Result> (*)(const wire::request_parts&, std::string_view,
                                                    Use&, std::uint32_t),
                               sizeof...(Rs)>
       readers{read_and_use<Result, Rs, Use>...};
-  if (std::cmp_less(parts->tag, readers.size()))
+  if constexpr (readers.empty())
+    std::unreachable();
+  else
     return readers[parts->tag](*parts, what, use, version);
-  return unknown_tag(what, parts->tag, sizeof...(Rs));
 }
 
 template <class M, class C>

@@ -17,10 +17,13 @@
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/process/application.hpp>
 #include <understudy/service/admin_port.hpp>
+#include <understudy/service/kind_tables.hpp>
+#include <understudy/service/run_actors.hpp>
 #include <understudy/service/service_options.hpp>
 #include <understudy/status/metric.hpp>
 #include <understudy/understudy.hpp>
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -33,10 +36,6 @@
 #include <vector>
 
 namespace understudy {
-
-namespace detail {
-template <class... Kinds> using hosting = kind_hosting<(unpacked<Kinds...>::size > 0), Kinds...>;
-} // namespace detail
 
 /// A node that is ready. It is valid during the function that `run_service` calls with it.
 template <state_machine M> class service {
@@ -85,16 +84,32 @@ public:
   /// Runs and keeps a host for kinds with member functions as handlers: see `structures::kind`.
   /// It keeps the `shared` objects too. Needs named.hpp. Invalid options stop the service.
   template <class... Kinds, class... Shared>
-  auto& host(const typename detail::hosting<Kinds...>::options& how = {}, Shared... shared) {
-    return keep(detail::hosting<Kinds...>::spawn(node(), how, keep(std::move(shared))...).value());
+  auto& host(const typename detail::host_starter<true, Kinds...>::options& how = {},
+             Shared... shared) {
+    return host_tables<detail::shared_type<Shared>...>(
+        detail::hosting<Kinds...>::template tables<detail::shared_type<Shared>...>, how,
+        keep(std::move(shared))...);
+  }
+
+  /// Acts as the other `host`, for kinds that another file has compiled.
+  template <class... Shared, class... Given>
+  auto& host(const kind_tables<Shared...>& kinds,
+             const typename detail::host_starter<true, M, Shared...>::options& how = {},
+             Given... shared) {
+    static_assert(sizeof...(Given) == sizeof...(Shared),
+                  "pass one shared object for each type in the `kind_tables`");
+    return host_tables<Shared...>(kinds.hosted, how, keep(std::move(shared))...);
   }
 
   /// Adds a route to the second port: see `admin_port::route`. The handler may refer to kept
   /// objects.
   void route(std::string method, std::string path, web::route_handler handler,
              web::route_options options = {}) {
-    run_->port->route(std::move(method), std::move(path), std::move(handler), options);
+    router().route(std::move(method), std::move(path), std::move(handler), options);
   }
+
+  /// Returns the handle through which a file that includes only routes.hpp adds its routes.
+  [[nodiscard]] web::router router() const { return web::router{*run_->port}; }
 
   /// Returns a function with which an own route streams a topic of the member `Tag`. A state
   /// machine that is `topics` itself needs no tag.
@@ -114,6 +129,14 @@ public:
   [[nodiscard]] std::function<void()> stopper() const { return run_->stop; }
 
 private:
+  template <class... Shared>
+  auto& host_tables(std::span<const detail::kind_table* const> kinds, const auto& how,
+                    std::type_identity_t<Shared>&... shared) {
+    const std::array<void*, sizeof...(Shared)> objects{detail::shared_address<Shared>(shared)...};
+    return keep(
+        detail::host_starter<true, Shared..., M>::spawn(node(), kinds, objects, how).value());
+  }
+
   void keep_threads(std::function<std::span<std::jthread>()> list, std::source_location at) {
     const auto threads = std::make_shared<detail::kept_threads>(
         std::move(list), std::string{at.file_name()} + ':' + std::to_string(at.line()));
@@ -139,11 +162,13 @@ namespace detail {
 [[nodiscard]] UNDERSTUDY_SEAM expected<std::shared_ptr<service_thread>>
 start_application(caf::actor_system& system, service_options options, const application& what);
 
-template <class M> [[nodiscard]] application application_of(M first, service_starter<M> start) {
+template <class M, bool HasIds = has_request_ids<M>>
+[[nodiscard]] application application_of(M first, service_starter<M> start) {
   const auto metrics = std::make_shared<kept_metrics>();
   application made{.metrics = metrics, .outline = outline_of<M>()};
   made.machine = [first = std::move(first)] {
-    return hosted_machine{make_port(first), machine_handlers<M>, spawn_keeper<machine_keeper<M>>};
+    return hosted_machine{make_port(first), machine_handlers<M, HasIds>,
+                          spawn_keeper<machine_keeper<M>>};
   };
   if (start)
     made.start = [start = std::move(start), metrics](application_run& run) {
@@ -172,57 +197,36 @@ template <state_machine M>
   return detail::run_application(config, std::move(options), detail::application_of(first, start));
 }
 
-/// The options of `run_actors`.
-struct actors_options {
-  std::vector<std::string> offers = {}; ///< as in `admin_options`, such as `cart/add`
-  service_options service = {};
-  /// The version of a service without a combined machine. 0: the newest version of its kinds,
-  /// including those that it has retired.
-  std::uint32_t version = 0;
-  web::authorizer authorize = {}; ///< as in `admin_options`
+using actors_options = basic_actors_options<service_options>;
+
+template <class... Later> struct detail::service_options_for<true, Later...> {
+  using type = service_options;
 };
 
-namespace detail {
-
-template <class... Kinds> struct actors_service {
-  using machine = typename hosting<Kinds...>::machine;
-  using kinds = unpacked<Kinds...>;
-};
-template <combined_machine M, class... Kinds> struct actors_service<M, Kinds...> {
-  using machine = M;
-  using kinds = unpacked<Kinds...>;
-};
-
-template <class M, class... Kinds, class... Shared>
-[[nodiscard]] int run_kinds(type_list<Kinds...>, int argc, char** argv, actors_options options,
-                            Shared&... shared) {
-  auto& admin = options.service.admin;
-  admin.api = describe<M, Kinds...>();
-  if constexpr (!combined_machine<M>) // all such services have the name of `mailboxes`
-    options.service.node.monitor.kinds = {std::string{Kinds::kind_name}...};
-  admin.offers.insert(admin.offers.end(), options.offers.begin(), options.offers.end());
-  if (options.authorize)
-    admin.authorize = std::move(options.authorize);
-  const auto start = [&](service<M>& here) {
-    auto version = options.version;
-    if constexpr (!combined_machine<M>)
+template <class M> int actors_node<M>::run(int argc, char** argv, const detail::actors_plan& plan) {
+  using starter = detail::host_starter<true, M>;
+  using machine = std::conditional_t<std::is_void_v<M>, typename starter::machine, M>;
+  auto options = plan.service ? std::move(*plan.service) : service_options{};
+  options.admin.api = describe<machine>(plan.kinds);
+  if constexpr (std::is_void_v<M>) { // all such services have the name of `mailboxes`
+    options.node.monitor.kinds.clear();
+    for (const auto& one : plan.kinds.described)
+      options.node.monitor.kinds.emplace_back(one.name);
+  }
+  options.admin.offers.insert(options.admin.offers.end(), plan.offers.begin(), plan.offers.end());
+  if (plan.authorize)
+    options.admin.authorize = plan.authorize;
+  const auto start = [&plan](service<machine>& here) {
+    auto version = plan.version;
+    if constexpr (std::is_void_v<M>)
       if (version == 0)
-        version = hosting<Kinds...>::derived_version(here.node());
-    here.template host<Kinds...>({.service_version = version}, std::ref(shared)...);
+        version = starter::derived_version(here.node(), plan.kinds.hosted);
+    here.keep(
+        starter::spawn(here.node(), plan.kinds.hosted, plan.shared, {.service_version = version})
+            .value());
   };
-  return run_service<M>(argc, argv, start, std::move(options.service));
-}
-
-} // namespace detail
-
-/// `run_service` for a service that consists of named actors: see `service::host`. Its state
-/// machine is `mailboxes`, or a combined machine that precedes the kinds. The handlers receive
-/// the `shared` objects.
-template <class... Kinds, class... Shared>
-[[nodiscard]] int run_actors(int argc, char** argv, actors_options options = {}, Shared... shared) {
-  using types = detail::actors_service<Kinds...>;
-  return detail::run_kinds<typename types::machine>(typename types::kinds{}, argc, argv,
-                                                    std::move(options), shared...);
+  return detail::run_application(argc, argv, std::move(options),
+                                 detail::application_of(machine{}, start));
 }
 
 /// The result of `start_service`. Thread-safe. Its last copy stops the service and waits for that,

@@ -47,6 +47,14 @@ if(UNDERSTUDY_CAF)
   set_tests_properties(headers.light_service PROPERTIES
     FAIL_REGULAR_EXPRESSION "/boost/;/nlohmann/;/toml[.]hpp")
 
+  foreach(name IN ITEMS actors routes)
+    understudy_test(headers.light_${name} "${CMAKE_CXX_COMPILER}" -std=c++23 -x c++ -M
+      ${caf_flags} -DUNDERSTUDY_COMPILED "-I${PROJECT_SOURCE_DIR}/include"
+      "${PROJECT_SOURCE_DIR}/include/understudy/${name}.hpp")
+    set_tests_properties(headers.light_${name} PROPERTIES
+      FAIL_REGULAR_EXPRESSION "/caf/;/boost/;/nlohmann/;/openssl/;/toml[.]hpp")
+  endforeach()
+
   # The names of unused structures would collide with a program's own names.
   understudy_test(headers.service_without_structures "${CMAKE_CXX_COMPILER}" -std=c++23
     -x c++ -MM ${caf_flags} "-I${PROJECT_SOURCE_DIR}/include"

@@ -3,7 +3,7 @@
 # The long random tests need optimization.
 set(long_runs unit/testing/linearizability_test.cpp unit/testing/seeds_test.cpp)
 understudy_tests(test_long_runs understudy_checked_headers ${long_runs})
-target_link_libraries(test_long_runs PRIVATE understudy::compiled_testing)
+target_link_libraries(test_long_runs PRIVATE understudy_drivers)
 target_compile_options(test_long_runs PRIVATE ${understudy_optimization})
 
 understudy_module(unit/testing understudy_compiled_testing ${long_runs})

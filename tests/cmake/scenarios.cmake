@@ -10,7 +10,7 @@ else()
   set(player test_scenarios)
   set(on_files 4096)
   add_executable(test_scenarios scenarios/player.cpp)
-  target_link_libraries(test_scenarios PRIVATE understudy_dev understudy::compiled_testing)
+  target_link_libraries(test_scenarios PRIVATE understudy_dev understudy_drivers)
 endif()
 # These scripts of durable nodes also pass on the real durable store. In the remaining scripts
 # another node would win, because a crash of that store draws a different count of random numbers.

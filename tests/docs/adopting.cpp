@@ -29,8 +29,6 @@ struct shop : understudy::combined<shop, carts, news> {
   using versions = understudy::service_version<2, understudy::adds_member<2, news>>;
 };
 
-UNDERSTUDY_MESSAGES_OF(shop_messages, shop, cart)
-
 int main(int argc, char** argv) {
   return understudy::run_actors<shop, cart>(argc, argv, {.offers = {"cart/add", "cart/count"}});
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // The code of docs/developing/named-actors.md for requests, lists of kinds, timers and fan-outs.
 
-#include <understudy/named.hpp>
-#include <understudy/service.hpp>
+#include <understudy/actors.hpp>
 
 #include <algorithm>
 #include <string>
@@ -52,7 +51,6 @@ struct shelf {
 struct order {
   static constexpr std::string_view kind_name = "order";
   struct buy {
-    using reply = bool;
     std::string buyer, article;
     int cents = 0;
   };
@@ -101,8 +99,6 @@ struct fleet {
 using namespace asking_page;
 
 using bank_kinds = understudy::kind_list<account, transfer>;
-
-UNDERSTUDY_MESSAGES_OF(bank_messages, structures::mailboxes, bank_kinds)
 
 int main(int argc, char** argv) {
   return understudy::run_actors<bank_kinds>(argc, argv);

@@ -25,14 +25,13 @@ public:
 struct invoice {
   static constexpr std::string_view kind_name = "invoice";
   struct pay {
-    using reply = bool;
     int cents = 0;
   };
   using messages = understudy::commands<pay>;
   using blocking = understudy::commands<pay>;
   static structures::kind_options hosting() { return {.threads_max = 32}; }
 
-  caf::result<bool> handle(pay what, const structures::named<invoice>& me, bank_client& bank) {
+  bool handle(pay what, const structures::named<invoice>& me, bank_client& bank) {
     if (const auto charged = bank.charge(me.message_key(), what.cents, me.stop_token()))
       return is_paid = *charged;
     if (me.age() < 1min)

@@ -20,10 +20,9 @@ struct cart {
   static constexpr std::string_view kind_name = "cart";
 
   struct add {
-    using reply = int;
     std::string article;
   };
-  struct expire {}; // has no reply
+  struct expire {};
   using messages = understudy::commands<add, expire>;
 
   int handle(const add& what, const structures::named<cart>& me) {
@@ -32,20 +31,18 @@ struct cart {
   }
   void handle(expire, const structures::named<cart>& me) { me.erase(); }
 
-  struct count {
-    using reply = std::size_t;
-  };
+  struct count {};
   using queries = understudy::queries<count>;
   [[nodiscard]] std::size_t query(count) const { return items.size(); }
 
   std::map<std::string, int> items;
 };
 
-UNDERSTUDY_MESSAGES_OF(shop_messages, structures::mailboxes, cart)
-
 int main(int argc, char** argv) {
   return understudy::run_actors<cart>(argc, argv, {.offers = {"cart/add", "cart/count"}});
 }
+
+UNDERSTUDY_MESSAGES_OF(shop_messages, cart)
 
 caf::behavior serve(caf::event_based_actor*, const structures::named<cart>& me) {
   const auto on_add = [me](const cart::add& what) {
@@ -119,7 +116,7 @@ void route_tenants(understudy::service<structures::mailboxes>& here, const tenan
 
 bool an_idle_cart_expires() {
   understudy::testing::actor_bench bench;
-  if (!bench.host({structures::kind<cart>()}))
+  if (!bench.host<cart>())
     return false;
   const auto count = bench.request<cart>("42", cart::add{"tea"});
   return count == 1 && bench.advance(24h) && bench.state<cart>("42").value().items.empty();

@@ -59,14 +59,11 @@ struct shipper {
   using messages = understudy::commands<job>;
   using blocking = understudy::commands<job>;
 
-  caf::result<void> handle(job what, const structures::named<shipper>& me, warehouse& store) {
+  void handle(job what, const structures::named<shipper>& me, warehouse& store) {
     if (!store.ship(what.customer, what.step))
-      return me.retry_later(100ms);
-    return caf::unit;
+      me.retry_later(100ms);
   }
 };
-
-UNDERSTUDY_MESSAGES_OF(shipper_messages, structures::mailboxes, shipper)
 
 int main() {
   lone_node<structures::mailboxes> one;

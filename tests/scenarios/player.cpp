@@ -3,7 +3,7 @@
 // Plays one script, with an optional segment size in bytes. tools/play plays many scripts, and can
 // rewrite their recorded output.
 
-#include <understudy/testing/play.hpp>
+#include "drivers/play.hpp"
 
 #include <iostream>
 #include <string>

@@ -18,16 +18,7 @@ foreach(name IN ITEMS readme_service other_carts)
 endforeach()
 
 # The order service in the form that has written its archives.
-set(orders "${PROJECT_SOURCE_DIR}/examples/orders")
-set(copy "${CMAKE_CURRENT_BINARY_DIR}/old_orders_source")
-set(files shop.hpp handlers.cpp service.cpp)
-list(TRANSFORM files PREPEND "${orders}/" OUTPUT_VARIABLE originals)
-list(TRANSFORM files PREPEND "${copy}/" OUTPUT_VARIABLE copies)
-add_custom_command(OUTPUT ${copies} DEPENDS ${originals} "${folder}/old_orders.patch" VERBATIM
-  COMMAND "${CMAKE_COMMAND}" -E copy ${originals} "${copy}"
-  COMMAND patch --silent --fuzz=0 --no-backup-if-mismatch -p1 -d "${copy}"
-    -i "${folder}/old_orders.patch")
-add_executable(old_orders ${copies})
+add_executable(old_orders "${folder}/old_orders.cpp")
 understudy_program(old_orders understudy_public_code)
 target_link_libraries(old_orders PRIVATE understudy::compiled_service understudy::httplib)
 

@@ -65,9 +65,20 @@ foreach(_engine IN ITEMS understudy_compiled_pure understudy_compiled_testing un
         list(REMOVE_ITEM _headers ${_header})
       endif()
     endforeach()
+    if(_engine MATCHES "testing") # so that the tests get optimized drivers too
+      understudy_glob(_drivers "${PROJECT_SOURCE_DIR}/tests" RECURSE drivers/*.hpp)
+      list(APPEND _headers ${_drivers})
+      target_include_directories(${_engine} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+    endif()
     understudy_share_code(${_engine} ${_headers})
   endif()
 endforeach()
+
+# The sweeps, the scripts and the wired clusters, which run our own tests in the simulator.
+add_library(understudy_drivers STATIC EXCLUDE_FROM_ALL tests/drivers/drivers.cpp)
+target_include_directories(understudy_drivers PUBLIC "${PROJECT_SOURCE_DIR}/tests")
+target_link_libraries(understudy_drivers PUBLIC understudy_compiled_testing PRIVATE understudy_dev)
+understudy_reuse_code(understudy_drivers understudy_compiled_testing)
 
 if(TARGET understudy_compiled_http)
   target_link_libraries(understudy_compiled_http PRIVATE $<BUILD_INTERFACE:understudy_dev>)

@@ -5,7 +5,7 @@
 //   play tests/scenarios/*.script       prints ok or the differences for each
 //   play --rewrite FILE                 records the actual outcomes in the file
 
-#include <understudy/testing/play.hpp>
+#include "drivers/play.hpp"
 
 #include <CLI/CLI.hpp>
 

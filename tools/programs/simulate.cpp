@@ -13,9 +13,10 @@
 #include <understudy/detail/testing/simulator/trace.hpp>
 #include <understudy/detail/testing/simulator/workload.hpp>
 #include <understudy/testing/simulation.hpp>
-#include <understudy/testing/sweep.hpp>
 
 #include <CLI/CLI.hpp>
+
+#include "drivers/sweep.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -3,11 +3,10 @@
 
 #include <understudy/api/calls.hpp>
 #include <understudy/api/deferred_call.hpp>
-#include <understudy/api/machine_messages.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
-#include <understudy/detail/runtime/api/member_route.hpp>
-#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/encoded_requests.hpp>
+#include <understudy/detail/runtime/api/node_calls.hpp>
 #include <understudy/detail/runtime/api/reply_slots.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
 #include <understudy/machine.hpp>
@@ -19,6 +18,10 @@
 #include <vector>
 
 namespace understudy {
+
+/// `Range` is a range of commands of the state machine `M`.
+template <class Range, class M>
+concept command_range_of = command_of<detail::item_of<Range>, M>;
 
 /// Commands and queries for callbacks and coroutines, made by `caller::async`:
 ///
@@ -34,8 +37,7 @@ namespace understudy {
 template <state_machine M> class async_calls {
 public:
   async_calls(std::shared_ptr<const node_body> body, executor on, detail::member_route route = {})
-      : body_{std::move(body)}, on_{on ? std::make_shared<const executor>(std::move(on)) : nullptr},
-        route_{route} {}
+      : body_{std::move(body)}, on_{detail::shared_executor(std::move(on))}, route_{route} {}
 
   /// Internal: the single calls of `other`, made for an HTTP request.
   async_calls(async_calls other, detail::call_lane lane, detail::http_caller caller)
@@ -64,7 +66,7 @@ public:
       auto calls = detail::calls_for<value>(body, std::move(requests), std::move(then));
       for (auto& one : calls)
         one.slot.use_lane(lane);
-      body.call(calls, deadline);
+      detail::begin_calls(body, calls, deadline);
     });
   }
 
@@ -97,8 +99,9 @@ public:
   /// `overloaded`. Calls without a reservation can still take the space. Fails with `too_large` if
   /// `count` can never fit.
   auto reserve(std::size_t count = 1) const {
-    return ask<reservation>(
-        [count](const node_body& body, auto then) { body.reserve(count, std::move(then)); });
+    return ask<reservation>([count](const node_body& body, auto then) {
+      detail::reserve_calls(body, count, std::move(then));
+    });
   }
 
   /// Returns calls for commands that renew a lease or a time to live. They do not wait behind a
@@ -129,7 +132,7 @@ protected:
       auto slot = detail::slot_for<Reply, Result>(changes_data, std::move(then));
       slot.use_lane(lane);
       slot.come_from(std::move(http));
-      body.call(std::move(what), deadline, std::move(slot), detail::checked::yes);
+      detail::begin_call(body, std::move(what), deadline, std::move(slot), detail::checked::yes);
     });
   }
 

@@ -18,6 +18,20 @@ namespace understudy {
 /// task, and must not throw. Empty: the task runs in that thread, under the same rules.
 using executor = std::function<void(std::function<void()>)>;
 
+namespace detail {
+
+/// Returns null for the empty executor.
+[[nodiscard]] inline std::shared_ptr<const executor> shared_executor(executor on) {
+  return on ? std::make_shared<const executor>(std::move(on)) : nullptr;
+}
+
+/// Shares the task, because a `std::function` can be copied.
+inline void run_on(const executor& on, std::move_only_function<void()> task) {
+  on([own = std::make_shared<std::move_only_function<void()>>(std::move(task))] { (*own)(); });
+}
+
+} // namespace detail
+
 /// A call that has not begun yet. Either `co_await` it, or call `then`. Both begin the call.
 template <class Result, class Begin> class [[nodiscard]] deferred_call {
 public:
@@ -35,9 +49,8 @@ public:
         callback(std::move(result));
         return;
       }
-      using task = std::pair<Callback, Result>; // shared, because a std::function can be copied
-      (*on)([what = std::make_shared<task>(std::move(callback), std::move(result))] {
-        what->first(std::move(what->second));
+      detail::run_on(*on, [then = std::move(callback), got = std::move(result)]() mutable {
+        then(std::move(got));
       });
     });
   }

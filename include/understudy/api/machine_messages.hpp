@@ -11,15 +11,13 @@
 #include <understudy/api/public_messages.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
-#include <understudy/detail/base/core/tools/bytes_pool.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/runtime/api/call_slot.hpp>
+#include <understudy/detail/runtime/api/encoded_requests.hpp>
 #include <understudy/machine.hpp>
 
-#include <iterator>
 #include <utility>
-#include <vector>
 
 namespace understudy {
 
@@ -37,59 +35,6 @@ protected:
 };
 
 namespace detail {
-
-/// The type of the items of a range. `<ranges>` has it too, but takes long to compile.
-template <class Range>
-using item_of = std::iter_value_t<decltype(std::ranges::begin(std::declval<const Range&>()))>;
-
-/// Refers to a function that encodes a command or query. The application's `serialize` may throw.
-class request_encoder {
-public:
-  template <class Encode>
-  request_encoder(const Encode& encode)
-      : encode_{&encode}, call_{[](const void* f) { return (*static_cast<const Encode*>(f))(); }} {}
-
-  [[nodiscard]] bytes operator()() const { return call_(encode_); }
-
-private:
-  const void* encode_;
-  bytes (*call_)(const void*);
-};
-
-[[nodiscard]] UNDERSTUDY_SEAM expected<request_body>
-checked_command(request_encoder encode, expected<void> (*check)(const bytes&));
-
-[[nodiscard]] UNDERSTUDY_SEAM expected<request_body> query_with(const read_options& how,
-                                                                request_encoder encode);
-
-/// Returns a command as a request, if it passes the state machine's `check`.
-template <class M, class C>
-[[nodiscard]] expected<request_body> command_request(const C& what, bytes_pool* pool = nullptr) {
-  const auto encode = [&] {
-    if constexpr (is_member_command<C, M>)
-      wire::detail::check_whole(what.request);
-    else
-      wire::detail::check_whole(what);
-    return encode_command<M>(what, pool);
-  };
-  return checked_command(encode, check_as<M, C>);
-}
-
-template <class M, class Commands>
-[[nodiscard]] std::vector<expected<request_body>> command_requests(const Commands& what) {
-  std::vector<expected<request_body>> all;
-  if constexpr (requires { what.size(); })
-    all.reserve(what.size());
-  bytes_pool pool;
-  for (const auto& one : what)
-    all.push_back(command_request<M>(one, &pool));
-  return all;
-}
-
-template <class M, class Q>
-[[nodiscard]] expected<request_body> query_request(const Q& what, const read_options& how) {
-  return query_with(how, [&] { return encode_query<M>(what); });
-}
 
 template <class Reply, bool ChangesData>
 void deliver_reply(caf::response_promise& to, expected<reply>&& answer) {
@@ -129,6 +74,9 @@ template <class M> [[nodiscard]] caf::message_handler request_handlers(request_t
       .or_else(query_handlers<M>(to, typename queries_of<M>::type{}));
 }
 
+template <class M>
+inline constexpr bool has_request_ids = have_ids<decltype(requests_and_replies<M>())>;
+
 /// With CAF 1.x the application chooses the ids of its messages, so the engine cannot know them.
 template <class M>
 inline constexpr bool has_compiled_messages = is_compiled<M> && !UNDERSTUDY_CAF_1;
@@ -150,10 +98,6 @@ auto machine_signatures(commands<Cs...>, queries<Qs...>)
 
 } // namespace detail
 
-/// `Range` is a range of commands of the state machine `M`.
-template <class Range, class M>
-concept command_range_of = command_of<detail::item_of<Range>, M>;
-
 /// The actor of a node or of a client, as an application sees it.
 ///
 /// It takes each command and query of `M` as a request, and sends back the reply or an `errc`
@@ -162,10 +106,12 @@ template <class M>
 using machine_actor = typename decltype(detail::machine_signatures(
     typename M::commands{}, typename detail::queries_of<M>::type{}))::actor;
 
-/// Returns handlers for the commands and queries of `M`, which hand them to `to`.
-template <state_machine M> [[nodiscard]] caf::message_handler machine_handlers(request_taker& to) {
-  if constexpr (!detail::are_messages<decltype(detail::requests_and_replies<M>())>)
-    return {};
+/// Returns handlers for the commands and queries of `M`, which hand them to `to`. With CAF 1.x,
+/// `HasIds` keeps the engine's instance apart from that of a program that declares the messages.
+template <state_machine M, bool HasIds = detail::has_request_ids<M>>
+[[nodiscard]] caf::message_handler machine_handlers(request_taker& to) {
+  if constexpr (!HasIds)
+    return detail::member_handler(to); // `caller::actor` demands the ids
   else if constexpr (detail::has_compiled_messages<M>)
     return detail::message_code<M>::handlers(to);
   else if constexpr (combined_machine<M>)

@@ -2,7 +2,8 @@
 #pragma once
 
 /// \file
-/// Declares all requests, replies and changes of state machines to CAF, in one line.
+/// Declares all requests, replies and changes of state machines to CAF, in one line. Only a program
+/// that sends them as messages of CAF needs it.
 ///
 /// \code
 /// UNDERSTUDY_MESSAGES_OF(shop_messages, shop, tick)
@@ -18,6 +19,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/machine/kind_check.hpp>
 #include <understudy/detail/base/machine/machine_check.hpp>
 #include <understudy/detail/runtime/api/caf_type_ids.hpp>
 #include <understudy/machine.hpp>
@@ -47,19 +49,21 @@ template <class... Lists> constexpr auto joined_messages(Lists... all) {
 }
 
 /// A message of a named actor may have no reply.
-template <class R> constexpr auto reply_list() {
-  if constexpr (!lacks_reply<R>)
-    return message_list<typename R::reply>{};
+template <class Owner, class R> constexpr auto reply_list() {
+  if constexpr (!std::is_void_v<reply_of<Owner, R>>)
+    return message_list<reply_of<Owner, R>>{};
   else
     return message_list<>{};
 }
 
-template <template <class...> class List, class... Rs> constexpr auto with_replies(List<Rs...>) {
-  return joined_messages(message_list<Rs...>{}, reply_list<Rs>()...);
+/// `Owner` is the state machine or the kind that has the list.
+template <class Owner, template <class...> class List, class... Rs>
+constexpr auto with_replies(List<Rs...>) {
+  return joined_messages(message_list<Rs...>{}, reply_list<Owner, Rs>()...);
 }
 
 template <class M> constexpr auto requests_and_replies() {
-  return with_replies(typename M::commands{}) + with_replies(typename queries_of<M>::type{});
+  return with_replies<M>(typename M::commands{}) + with_replies<M>(typename queries_of<M>::type{});
 }
 
 /// Fails to compile, with the reason, if `T` is a faulty state machine or kind.
@@ -101,8 +105,8 @@ template <class T> constexpr auto messages_of() {
       return joined_messages(messages_of<Kinds>()...);
     }(unpacked<T>{});
   } else if constexpr (requires { T::kind_name; }) {
-    return with_replies(typename T::messages{}) + message_list<T>{}
-           + with_replies(typename queries_of<T>::type{});
+    return with_replies<T>(typename T::messages{}) + message_list<T>{}
+           + with_replies<T>(typename queries_of<T>::type{});
   } else {
     return message_list<T>{};
   }
@@ -132,6 +136,10 @@ template <class... Missing> constexpr bool explain_missing_ids(message_list<Miss
   return sizeof...(Missing) == 0;
 }
 
+/// True if CAF knows the types of `List`.
+template <class List>
+inline constexpr bool have_ids = decltype(without_ids<type_list<List>>(List{}))::size == 0;
+
 /// True if CAF knows the types of `List`. Otherwise it reports one error, and is false.
 template <class List>
 inline constexpr bool are_messages = explain_missing_ids(without_ids<List>(List{}));
@@ -146,10 +154,11 @@ template <class Kind, class... Missing> constexpr bool explain_kind_ids(message_
 /// True if CAF knows the messages of `Kind`. Otherwise it reports one error, and is false.
 template <class Kind>
 inline constexpr bool is_known_kind
-    = explain_kind_ids<Kind>(without_ids<Kind>(with_replies(typename Kind::messages{})));
+    = explain_kind_ids<Kind>(without_ids<Kind>(with_replies<Kind>(typename Kind::messages{})));
 
 #else
 
+template <class List> inline constexpr bool have_ids = true;
 template <class List> inline constexpr bool are_messages = true;
 template <class Kind> inline constexpr bool is_known_kind = true;
 

@@ -15,10 +15,13 @@ template <class... Ts> struct type_list {
 };
 
 /// The kinds of named actors of a service. It stands for them in `UNDERSTUDY_MESSAGES_OF`,
-/// `run_actors`, `describe`, `service::host`, `hosted_kinds` and `check_compatibility`.
+/// `run_actors`, `describe`, `kind_tables`, each `host`, `hosted_kinds` and `check_compatibility`.
 template <class... Kinds> struct kind_list {};
 
 namespace detail {
+
+/// False, for a `static_assert` whose error then names these types.
+template <class... Ts> inline constexpr bool never = sizeof...(Ts) > 1'000'000;
 
 template <class Done, class... Rest> struct unpacking : std::type_identity<Done> {};
 template <class... Done, class T, class... Rest>

@@ -11,6 +11,7 @@
 /// docs/developing/json.md is the manual.
 
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/base/machine/machine_check.hpp>
 #include <understudy/detail/base/wire/describe.hpp>
 #include <understudy/detail/base/wire/members.hpp>
@@ -58,26 +59,21 @@ template <class C> [[nodiscard]] command_parts open_command(const bytes& encoded
   return found;
 }
 
-template <class R> consteval request_row request_row_of() {
+template <class Owner, class R> consteval request_row request_row_of() {
   request_row row{&typeid(R), since_of<R>, describe_initial<R>};
-  if constexpr (requires { requires !std::is_void_v<typename R::reply>; })
-    row.reply = describe_initial<typename R::reply>;
+  if constexpr (!std::is_void_v<reply_of<Owner, R>>)
+    row.reply = describe_initial<reply_of<Owner, R>>;
   if constexpr (requires(command_parts& to, const R& what) { add_parts(to, what); })
     row.open = open_command<R>;
-  if constexpr (requires { requires std::is_pointer_v<decltype(&R::message_name)>; }) {
-    constexpr std::string_view name = R::message_name;
-    static_assert(!name.empty() && name.find_first_of("/.:") == name.npos,
-                  "`message_name` must not be empty, and has no slash, dot or colon");
-    row.name = name;
-  }
+  row.name = declared_name_of<R>();
   row.is_retired = is_retired<R>;
   return row;
 }
 
-template <class List> inline constexpr std::array<request_row, 0> request_rows{};
-template <template <class...> class List, class... Rs>
-inline constexpr std::array<request_row, sizeof...(Rs)> request_rows<List<Rs...>>{
-    request_row_of<Rs>()...};
+template <class Owner, class List> inline constexpr std::array<request_row, 0> request_rows{};
+template <class Owner, template <class...> class List, class... Rs>
+inline constexpr std::array<request_row, sizeof...(Rs)> request_rows<Owner, List<Rs...>>{
+    request_row_of<Owner, Rs>()...};
 
 struct request_table {
   std::span<const request_row> commands = {};
@@ -93,7 +89,7 @@ struct member_row {
 };
 
 template <class M> [[nodiscard]] request_table requests_of() {
-  return {request_rows<typename M::commands>, request_rows<typename queries_of<M>::type>};
+  return {request_rows<M, typename M::commands>, request_rows<M, typename queries_of<M>::type>};
 }
 
 /// `requests_of` for a `structure_for_strings`, from the engine.
@@ -138,45 +134,23 @@ template <combined_machine M, bool Described>
 inline constexpr auto member_rows<M, Described>
     = combined_rows<M, Described>(typename M::combined_tags{});
 
-/// Fails unless a host of `Kind` can decode the message.
-template <class Kind> [[nodiscard]] expected<void> check_message(const bytes& encoded) {
-  return dispatch<void>(typename Kind::messages{}, encoded.view(), "the message", any_fields,
-                        [](const auto&) { return expected<void>{}; });
-}
-
-/// Takes a state with its fields up to `version` in place, and acts as `encode_kind_state`.
-using state_recoder
-    = expected<std::pair<bytes, std::uint32_t>> (*)(const bytes& state, std::uint32_t version);
-
-template <class Kind>
-[[nodiscard]] expected<std::pair<bytes, std::uint32_t>> recode_state(const bytes& data,
-                                                                     std::uint32_t version) {
-  Kind state{};
-  if (auto good = wire::decode_in(version, data.view(), "the state", state); !good)
-    return tl::unexpected{std::move(good.error())};
-  return encode_kind_state(state);
-}
-
 struct kind_row {
   std::string_view name = {};
-  std::uint32_t since = 1;
+  const kind_outline* types = nullptr;
   type_describer state = nullptr;
   std::span<const request_row> messages = {};
-  expected<void> (*check)(const bytes& message) = nullptr;
   std::span<const request_row> queries = {};
   state_answerer answer = nullptr; ///< null: the kind has no queries
-  const kind_outline* types = nullptr;
-  state_recoder recode = nullptr;
 };
 
 template <class Kind> consteval kind_row kind_row_of() {
-  kind_row row{Kind::kind_name, since_of<Kind>, describe_initial<Kind>,
-               request_rows<typename Kind::messages>, check_message<Kind>};
-  row.types = &outline_of_kind<Kind>;
-  row.recode = recode_state<Kind>;
-  if constexpr (queries_traits<Kind>::size > 0) {
-    row.queries = request_rows<typename Kind::queries>;
-    row.answer = open_state<Kind>;
+  kind_row row;
+  if constexpr (explain_kind<Kind>()) {
+    row = {Kind::kind_name, &outline_of_kind<Kind>, describe_initial<Kind>,
+           request_rows<Kind, typename Kind::messages>,
+           request_rows<Kind, typename queries_of<Kind>::type>};
+    if constexpr (queries_traits<Kind>::size > 0)
+      row.answer = open_state<Kind>;
   }
   return row;
 }

@@ -7,7 +7,7 @@
 ///
 /// \code
 ///   understudy::testing::actor_bench bench;
-///   REQUIRE(bench.host({kind<cart>(serve)}));
+///   REQUIRE(bench.host<cart>());
 ///   CHECK(bench.request<cart>("42", cart::add{"tea"}) == 1);
 ///   bench.advance(24h);
 ///   CHECK(bench.state<cart>("42").value().items.empty());
@@ -104,6 +104,13 @@ public:
     return bench_->host(std::move(kinds), options);
   }
 
+  /// Takes the arguments of `service::host`, and keeps the `shared` objects.
+  template <class Kind, class... Kinds, class... Shared>
+  [[nodiscard]] expected<void> host(const structures::host_options& options = {},
+                                    Shared... shared) {
+    return host(structures::detail::kinds_with<Kind, Kinds...>(std::move(shared)...), options);
+  }
+
   // -- an update ----------------------------------------------------------------------------------
 
   /// Runs this build as if the cluster still used the previous version, if there is one. It must be
@@ -127,18 +134,20 @@ public:
 
   /// Returns the reply. Advances the time until it arrives, by at most `bench_options::timeout`.
   template <structures::actor_kind K, class Message>
-  [[nodiscard]] expected<structures::mail::reply_of<Message>>
+  [[nodiscard]] expected<structures::reply_of<K, Message>>
   request(std::string_view name, const Message& what, structures::idempotency_key key = {}) {
-    return structures::detail::read_answer<structures::mail::reply_of<Message>>(
-        bench_->send(structures::detail::try_letter<K>(name, what, {}, key), true, key));
+    return structures::detail::read_answer<structures::reply_of<K, Message>>(bench_->send(
+        structures::detail::try_letter(name, structures::detail::message_for<K>(what), {}, key),
+        true, key));
   }
 
   /// Succeeds if the message is accepted. It has no caller, and its handler may still be waiting.
   template <structures::actor_kind K, class Message>
   [[nodiscard]] expected<void> send(std::string_view name, const Message& what,
                                     any_interval delay = {}, structures::idempotency_key key = {}) {
-    return structures::detail::read_answer<void>(
-        bench_->send(structures::detail::try_letter<K>(name, what, delay, key), false, key));
+    return structures::detail::read_answer<void>(bench_->send(
+        structures::detail::try_letter(name, structures::detail::message_for<K>(what), delay, key),
+        false, key));
   }
 
   /// Sets the caller of later messages and queries to names. An empty name ends that.
@@ -146,9 +155,9 @@ public:
 
   /// Runs a query of a kind on the stored state.
   template <structures::actor_kind K, query_of<K> Q>
-  [[nodiscard]] expected<typename Q::reply> query(std::string_view name, const Q& what) {
-    return bench_->ask(structures::detail::try_query<K>(name, what))
-        .and_then(decode_reply_as<typename Q::reply>);
+  [[nodiscard]] expected<structures::reply_of<K, Q>> query(std::string_view name, const Q& what) {
+    return structures::detail::read_reply<structures::reply_of<K, Q>>(
+        bench_->ask(understudy::detail::kind_queries<K>::make(name, what)));
   }
 
   /// Internal: runs an encoded query of a kind.
@@ -158,11 +167,12 @@ public:
 
   /// Advances the time until the reply differs from `known`. Fails with `timed_out` after `limit`.
   template <structures::actor_kind K, query_of<K> Q>
-  [[nodiscard]] expected<typename Q::reply> wait_for_change(std::string_view name, const Q& what,
-                                                            const typename Q::reply& known,
-                                                            any_interval limit) {
-    return bench_->ask(structures::detail::try_query<K>(name, what, {}, &known, limit))
-        .and_then(decode_reply_as<typename Q::reply>);
+  [[nodiscard]] expected<structures::reply_of<K, Q>>
+  wait_for_change(std::string_view name, const Q& what, const structures::reply_of<K, Q>& known,
+                  any_interval limit) {
+    return structures::detail::read_reply<structures::reply_of<K, Q>>(
+        bench_->ask(structures::detail::try_query(name, structures::detail::kind_query_of<K>(what),
+                                                  {}, wire::detail::view_of(known), limit)));
   }
 
   /// Returns the stored state, or the initial state of a new name.

@@ -7,20 +7,19 @@
 #include <understudy/api/caller.hpp>
 #include <understudy/coordination/singleton.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/named/hosted_kind.hpp>
 #include <understudy/named/named_self.hpp>
 #include <understudy/status/events.hpp>
 #include <understudy/status/metric.hpp>
 #include <understudy/structures/mailboxes.hpp>
 
 #include <chrono>
-#include <concepts>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
-#include <typeinfo>
 #include <utility>
 #include <vector>
 
@@ -33,10 +32,6 @@ using counts_by_kind = std::map<std::string, std::shared_ptr<const kind_counts>>
 
 /// Stands for 5 s, or for the `stop_limit` of a service. It differs from an explicit 5 s.
 inline constexpr interval stop_limit_default = std::chrono::seconds{5} + interval{1};
-
-template <class... Ms> [[nodiscard]] std::vector<const std::type_info*> types_in(commands<Ms...>) {
-  return {&typeid(Ms)...};
-}
 
 } // namespace detail
 
@@ -62,51 +57,6 @@ struct host_options {
   /// combined machine, if it declares one.
   std::uint32_t service_version = 0;
 };
-
-struct kind_options {
-  std::vector<std::string> always_on = {}; ///< names that run without a message, and never idle
-  /// Number of failed attempts after which a message is set aside, from 1 to 1,000,000.
-  std::uint32_t attempts = 3;
-  /// Times after the first failed attempt, the second, and so on. The last time repeats.
-  std::vector<interval> pauses = {std::chrono::seconds{1}, std::chrono::seconds{5}};
-  /// An error in a message without a caller counts as a failed attempt.
-  bool retries_errors = false;
-  /// Maximum number of blocking handlers that run in one host, from 1 to 10,000.
-  std::size_t threads_max = 256;
-  /// A name begins its next message before the last result has committed. If that result fails, the
-  /// later messages run again. So set it only if the handlers have no effect outside the cluster.
-  /// Blocking handlers still wait, and so do those that can return a promise.
-  bool runs_ahead = false;
-};
-
-/// The result of `kind`.
-struct hosted_kind {
-  std::string name = {};
-  std::uint32_t version = 1;
-  kind_options options = {};
-  std::shared_ptr<const detail::serving_actor::starter> start = nullptr;
-  std::vector<const std::type_info*> messages = {}; ///< for the log
-  const understudy::detail::kind_outline* types = nullptr;
-  detail::initial_encoder initial = nullptr;
-};
-
-/// Describes a kind for `spawn_host`. Each new actor calls `serve(self, me)` in its own thread,
-/// which returns `me.behavior(...)`.
-template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
-[[nodiscard]] hosted_kind kind(Serve serve, kind_options options = {}) {
-  auto start = [serve = std::move(serve)](detail::serving_actor& self) -> caf::behavior {
-    const auto state = std::make_shared<detail::typed_state<K>>();
-    self.adopt(state);
-    return serve(static_cast<caf::event_based_actor*>(&self), named<K>{state});
-  };
-  return {std::string{K::kind_name},
-          detail::kind_types{{}, understudy::detail::outline_of_kind<K>}.known,
-          std::move(options),
-          std::make_shared<const detail::serving_actor::starter>(std::move(start)),
-          detail::types_in(typename K::messages{}),
-          &understudy::detail::outline_of_kind<K>,
-          detail::encode_initial<K>};
-}
 
 /// One process's part in the named actors. It stops like a `singleton`: with `stop`, with its last
 /// handle, and before its node leaves. Its actors first finish their current messages.
@@ -137,6 +87,19 @@ private:
                                                               const caller<mailboxes>& from,
                                                               std::vector<hosted_kind> kinds,
                                                               const host_options& options = {});
+
+namespace detail {
+
+/// `spawn_host` for the kinds of a service, which all have the objects at `shared`.
+[[nodiscard]] UNDERSTUDY_SEAM expected<named_host>
+spawn_tables(const caller<mailboxes>& from, std::span<const kind_table* const> kinds,
+             std::span<void* const> shared, const host_options& options);
+
+/// See `derived_version`.
+[[nodiscard]] UNDERSTUDY_SEAM std::uint32_t
+version_of_tables(const caller<mailboxes>& at, std::span<const kind_table* const> kinds);
+
+} // namespace detail
 
 } // namespace understudy::structures
 

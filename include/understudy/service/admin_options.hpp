@@ -11,14 +11,12 @@
 #include <understudy/http/http_message.hpp>
 #include <understudy/json/service_description.hpp>
 #include <understudy/service/authorize.hpp>
+#include <understudy/service/router.hpp>
 #include <understudy/status/metric.hpp>
 
-#include <concepts>
 #include <functional>
-#include <initializer_list>
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace understudy {
@@ -26,46 +24,6 @@ namespace understudy {
 namespace web {
 
 class io_loop;
-
-/// Handles a request in the thread of the ports, so it must not block. Any thread may call the
-/// reply, and the request is valid until then. An exception or a dropped reply gives status 500.
-/// A reply has no effect after its caller has hung up.
-using route_handler = std::function<void(const http_request&, http_reply)>;
-
-/// Answers a request of a `route_handler` with the server-sent events of a topic, or of a list of
-/// topics. No request can add a topic. Any thread may call it.
-class topic_streamer : public std::function<void(std::string, const http_request&, http_reply)> {
-public:
-  using for_lists = std::function<void(std::vector<std::string>, const http_request&, http_reply)>;
-
-  using function::function;
-  topic_streamer() = default;
-  topic_streamer(function one, for_lists several = {})
-      : function{std::move(one)}, several_{std::move(several)} {}
-
-  using function::operator();
-
-  /// Each event names its topic.
-  void operator()(std::same_as<std::vector<std::string>> auto topics, const http_request& asked,
-                  http_reply reply) const {
-    if (several_) // a dropped reply gives status 500
-      several_(std::move(topics), asked, std::move(reply));
-  }
-  void operator()(std::initializer_list<std::string> topics, const http_request& asked,
-                  http_reply reply) const {
-    (*this)(std::vector<std::string>(topics), asked, std::move(reply));
-  }
-
-private:
-  for_lists several_;
-};
-
-struct route_options {
-  /// The handler authenticates its callers, as a webhook does. So the port demands no token.
-  bool checks_callers = false;
-  /// A page of another origin may send its cookies, if that origin is listed by its name.
-  bool takes_cookies = false;
-};
 
 /// Replaces all routes of the second port, for one node.
 class own_routes {

@@ -25,14 +25,6 @@
 
 namespace understudy {
 
-namespace web {
-
-/// Returns the response for an error, with its status and its certainty, for a `route_handler`.
-/// It has only the `public_text`, and the port logs the whole text.
-[[nodiscard]] UNDERSTUDY_SEAM http_answer failure_response(const failure& why);
-
-} // namespace web
-
 /// Has one thread for both ports. It is a handle of its node, so destroy it before the actor
 /// system. Its destructor waits for the open requests, but only two seconds for a route or the
 /// hook. Call its functions from one thread.

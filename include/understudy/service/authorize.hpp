@@ -5,7 +5,6 @@
 /// The types of `admin_options::authorize`. docs/developing/json.md is the manual.
 
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
-#include <understudy/detail/runtime/api/node_body.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/machine.hpp>
 
@@ -59,7 +58,7 @@ struct offered_call {
   template <class Kind, class Query, class Then>
   void query(std::string_view actor, const Query& what, Then then) const {
     const auto take = [then = std::move(then)](const expected<bytes>& got) {
-      then(got.and_then(decode_reply_as<typename Query::reply>));
+      then(got.and_then(decode_reply_as<understudy::detail::reply_of<Kind, Query>>));
     };
     if (auto asked = understudy::detail::kind_queries<Kind>::make(actor, what))
       (*reader)(std::move(*asked), take);

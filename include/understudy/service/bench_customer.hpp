@@ -55,9 +55,9 @@ private:
   template <class K, class R, class Call>
   auto if_admitted(std::string_view name, const R& what, interval delay, Call call)
       -> decltype(call()) {
-    auto offer = wire::detail::plain_name(typeid(R));
-    if constexpr (requires { requires std::is_pointer_v<decltype(&R::message_name)>; })
-      offer = R::message_name;
+    constexpr auto declared = understudy::detail::declared_name_of<R>();
+    const auto offer
+        = declared.empty() ? wire::detail::plain_name(typeid(R)) : std::string{declared};
     const auto got
         = decide({.request = asked_,
                   .offer = std::string{K::kind_name} + '/' + offer,

@@ -15,6 +15,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/base/wire/any_value.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/wire/added_in.hpp>
 #include <understudy/wire/codec.hpp>
@@ -22,7 +23,6 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -31,45 +31,6 @@ namespace understudy::wire {
 
 namespace detail {
 
-// Few values have layers. So the engine handles them, through these references to values of any
-// type.
-
-class value_writer {
-public:
-  template <codable T>
-  explicit value_writer(const T* value)
-      : value_{value},
-        write_{[](output_archive& to, const void* what) { to(*static_cast<const T*>(what)); }} {}
-
-  void operator()(output_archive& to) const { write_(to, value_); }
-
-private:
-  const void* value_;
-  void (*write_)(output_archive&, const void*);
-};
-
-class value_reader {
-public:
-  template <codable T>
-  explicit value_reader(T* value)
-      : value_{value},
-        read_{[](input_archive& from, void* what) { from(*static_cast<T*>(what)); }} {}
-
-  void operator()(input_archive& from) const { read_(from, value_); }
-
-private:
-  void* value_;
-  void (*read_)(input_archive&, void*);
-};
-
-/// Decodes a value from `data` of `version`, and writes it to `to`. Writes nothing if it is
-/// undecodable.
-using value_copier
-    = void (*)(std::span<const std::byte> data, std::uint32_t version, output_archive& to);
-
-/// Writes the map of the added fields of `value`, unless it has none. `to` has its other fields.
-UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions);
-
 /// True once this process has skipped a layer.
 inline std::atomic<bool> has_skipped_layers = false;
 
@@ -77,19 +38,57 @@ inline std::atomic<bool> has_skipped_layers = false;
 UNDERSTUDY_SEAM skipped_layers read_with_layers(std::span<const std::byte> data,
                                                 std::size_t layers_bytes, value_reader value);
 
-// See wire/partial_types.hpp.
-UNDERSTUDY_SEAM void note_partial(value_writer value, skipped_layers skipped);
+/// See wire/partial_types.hpp.
 UNDERSTUDY_SEAM void refuse_partial(value_writer value);
 
 /// Throws `malformed` if a caller's command or message could erase fields that its build lacks.
-template <class T> void check_whole([[maybe_unused]] const T& request) {
-  if constexpr (codable<T>)
-    if (has_skipped_layers.load(std::memory_order_relaxed)) [[unlikely]]
-      refuse_partial(value_writer{std::addressof(request)});
+inline void check_whole(value_view request) {
+  if (has_skipped_layers.load(std::memory_order_relaxed)) [[unlikely]]
+    refuse_partial(request);
 }
 
-/// See `oldest_version_for`.
-[[nodiscard]] UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy);
+template <class T> void check_whole([[maybe_unused]] const T& request) {
+  if constexpr (codable<T>)
+    check_whole(view_of(request));
+}
+
+// The templates below document these functions.
+
+[[nodiscard]] UNDERSTUDY_SEAM expected<void>
+decode_value_in(std::uint32_t version, std::span<const std::byte> data, std::string_view what,
+                value_reader value, std::uint32_t* newest = nullptr, std::uint32_t protocol = 0);
+
+[[nodiscard]] UNDERSTUDY_SEAM std::uint32_t oldest_version(value_view value);
+
+[[nodiscard]] UNDERSTUDY_SEAM bytes encode_layers(value_writer value, field_versions versions = {},
+                                                  bytes_pool* pool = nullptr);
+
+/// `value` must be the initial value of its type.
+[[nodiscard]] UNDERSTUDY_SEAM expected<void> decode_layers(std::span<const std::byte> data,
+                                                           std::string_view what, const codec& code,
+                                                           void* value,
+                                                           bool adds_all_layers = false);
+
+/// Acts as `encode_in`.
+[[nodiscard]] UNDERSTUDY_SEAM bytes encode_value_in(field_versions versions, value_writer value);
+
+/// Acts as `encode_layers`, but returns no bytes for a value that is nested too deep. The state
+/// has changed by then, so an exception would stop the state machine.
+[[nodiscard]] UNDERSTUDY_SEAM bytes encode_or_omit(value_writer value, field_versions versions,
+                                                   bytes_pool* pool);
+
+/// Acts as `oldest_version`, but ignores the fields with `may_drop` after the version `used`.
+[[nodiscard]] UNDERSTUDY_SEAM std::uint32_t version_to_await(value_view value, std::uint32_t used);
+
+/// Gives `older`, a new value, the fields of `value` up to `version`. Fails if two keys then merge.
+[[nodiscard]] UNDERSTUDY_SEAM expected<void> copy_as_of(std::uint32_t version, value_writer value,
+                                                        value_reader older);
+
+template <codable T>
+[[nodiscard]] bytes encode_result(const T& value, field_versions versions,
+                                  bytes_pool* pool = nullptr) {
+  return encode_or_omit(value_writer{__builtin_addressof(value)}, versions, pool);
+}
 
 } // namespace detail
 
@@ -108,74 +107,22 @@ template <codable T>
 [[nodiscard]] expected<void>
 decode_in(std::uint32_t version, std::span<const std::byte> data, std::string_view what, T& value,
           std::uint32_t* newest = nullptr, std::uint32_t protocol = 0) {
-  input_archive archive{data};
-  archive.select_protocol(protocol);
-  archive.select({.used = version});
-  auto done = read_all(archive, what, [&](input_archive& from) { from(value); });
-  if (newest)
-    *newest = archive.newest_field();
-  return done;
+  return detail::decode_value_in(
+      version, data, what, detail::value_reader{__builtin_addressof(value)}, newest, protocol);
 }
 
 /// Returns the oldest version in which `value` loses nothing: all later fields have their initial
 /// values. Only a reader can construct those values, so this function decodes what it encodes.
 template <codable T> [[nodiscard]] std::uint32_t oldest_version_for(const T& value) {
-  return detail::oldest_version(
-      detail::value_writer{std::addressof(value)},
-      [](std::span<const std::byte> data, std::uint32_t version, output_archive& to) {
-        if (T copy{}; decode_in(version, data, "value", copy))
-          to(std::as_const(copy));
-      });
+  return detail::oldest_version(detail::view_of(value));
 }
 
 /// Returns the layered bytes of `value`, with the fields up to `versions.used`.
 template <codable T>
 [[nodiscard]] bytes encode_layered(const T& value, field_versions versions = {},
                                    bytes_pool* pool = nullptr) {
-  output_archive archive;
-  archive.select({1, versions.known, versions.order});
-  archive(value);
-  if ((archive.skipped_fields() && versions.used > 1) || archive.missed_protocol() > 0)
-    detail::write_layers(archive, detail::value_writer{std::addressof(value)}, versions);
-  return archive.take(pool);
+  return detail::encode_layers(detail::value_writer{__builtin_addressof(value)}, versions, pool);
 }
-
-namespace detail {
-
-/// Acts as `encode_layered`, but returns no bytes for a value that is nested too deep. The state
-/// has changed by then, so an exception would stop the state machine.
-template <codable T>
-[[nodiscard]] bytes encode_result(const T& value, field_versions versions,
-                                  bytes_pool* pool = nullptr) {
-  try {
-    return encode_layered(value, versions, pool);
-  } catch (const too_deep&) {
-    return {};
-  }
-}
-
-/// Acts as `oldest_version_for`, but ignores the fields with `may_drop` after the version `used`.
-template <codable T>
-[[nodiscard]] std::uint32_t version_to_await(const T& value, std::uint32_t used) {
-  struct scope {
-    std::uint32_t outer;
-    ~scope() { droppable_fields_max = outer; }
-  } const hiding{std::exchange(droppable_fields_max, used)};
-  return oldest_version_for(value);
-}
-
-/// Gives `older`, a new value, the fields of `value` up to `version`. Fails if two keys then merge.
-template <codable T>
-[[nodiscard]] expected<void> copy_as_of(std::uint32_t version, const T& value, T& older) {
-  return decode_in(version, encode_in({version}, value).view(), "a value without its new fields",
-                   older);
-}
-
-/// Returns the error of `decode_layered`, which has failed to read `data`.
-[[nodiscard]] UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> data,
-                                                                 failure&& why);
-
-} // namespace detail
 
 /// Reads layered bytes. Skips the layers for which `T` has no fields. That counts for
 /// `check_whole`, unless the writer `adds_all_layers`, whatever version is in use.
@@ -183,23 +130,10 @@ template <codable T>
 [[nodiscard]] expected<T> decode_layered(std::span<const std::byte> data, std::string_view what,
                                          bool adds_all_layers = false) {
   expected<T> result{T{}};
-  bool duplicates = false; // keys may differ only in their added fields
-  auto done = read_all(data, what, [&](input_archive& archive) {
-    archive.tolerate_duplicate_keys(duplicates);
-    archive.select({.used = 1});
-    archive(*result);
-    if (archive.left() == 0 && !duplicates)
-      return;
-    // The first pass has found where the layers begin. The second pass reads them too.
-    result.emplace();
-    if (const auto skipped
-        = detail::read_with_layers(data, archive.take(archive.left()).size(),
-                                   detail::value_reader{std::addressof(*result)});
-        skipped.first > 0 && !adds_all_layers)
-      detail::note_partial(detail::value_writer{std::addressof(*result)}, skipped);
-  });
-  if (!done)
-    return detail::unreadable(data, std::move(done.error()));
+  if (auto done = detail::decode_layers(data, what, detail::codec_of<T>,
+                                        __builtin_addressof(*result), adds_all_layers);
+      !done)
+    return tl::unexpected{std::move(done.error())};
   return result;
 }
 

@@ -1,7 +1,7 @@
 // expect: (Kind = cart|never<cart>).*the kind is missing from UNDERSTUDY_MESSAGES_OF
 // SPDX-License-Identifier: BSL-1.0
 //
-// On CAF 1.x, `kind` names the kind that the macro does not list.
+// On CAF 1.x, the long form names the kind that the macro does not list.
 
 #include <understudy/named/short_form.hpp>
 
@@ -9,9 +9,12 @@ struct cart {
   static constexpr std::string_view kind_name = "cart";
   struct expire {};
   using messages = understudy::commands<expire>;
-  void handle(expire) {}
 };
 
 UNDERSTUDY_MESSAGES_OF(shop_messages, understudy::structures::mailboxes)
 
-const auto carts = understudy::structures::kind<cart>();
+caf::behavior serve(caf::event_based_actor*, const understudy::structures::named<cart>& me) {
+  return me.behavior([](cart::expire) {});
+}
+
+const auto carts = understudy::structures::kind<cart>(serve);

@@ -203,8 +203,8 @@ struct basket {
 };
 
 TEST_CASE("a field with must_wait waits even within an older field with may_drop") {
-  CHECK(wire::detail::version_to_await(basket{1, {5, 0}}, 2) <= 2);
-  CHECK(wire::detail::version_to_await(basket{1, {0, 5}}, 2) == 3);
+  CHECK(wire::detail::version_to_await(wire::detail::view_of(basket{1, {5, 0}}), 2) <= 2);
+  CHECK(wire::detail::version_to_await(wire::detail::view_of(basket{1, {0, 5}}), 2) == 3);
 }
 
 TEST_CASE("the bench refuses a mark without a rule, but only before the switch") {

@@ -99,7 +99,7 @@ namespace {
 struct updated {
   updated() {
     const auto old = spawn_node<shop<1>>(system, options).value();
-    const auto host = spawn_host(system, old.member<actors>(), {with_types<first>(1)}).value();
+    const auto host = spawn_host(system, old.member<actors>(), {with_types<first>()}).value();
     REQUIRE(named_client{system, old.member<actors>(), 60s}.request<seat<first>>("a", buy{}).get());
     host.stop().wait();
     old.stop().wait();
@@ -113,10 +113,9 @@ struct updated {
   ~updated() { own->stop().wait(); }
 
   /// The handlers of the first build spare compiling a host for each.
-  template <class Build> static hosted_kind with_types(std::uint32_t version = 2) {
+  template <class Build> static hosted_kind with_types() {
     auto made = kind<seat<first>>();
     made.types = &understudy::detail::outline_of_kind<seat<Build>>;
-    made.version = version;
     return made;
   }
 

@@ -3,10 +3,10 @@
 #include <understudy/detail/testing/simulator/workload.hpp>
 #include <understudy/parts/call_gate.hpp>
 #include <understudy/testing/simulation.hpp>
-#include <understudy/testing/sweep.hpp>
 
 #include <doctest/doctest.h>
 
+#include "drivers/sweep.hpp"
 #include <support/parts.hpp>
 
 #include <chrono>

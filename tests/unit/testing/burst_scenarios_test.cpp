@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/random_burst.hpp>
-#include <understudy/detail/testing/sweeps/random_storm.hpp>
-#include <understudy/detail/testing/sweeps/random_upset.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/sweeps/random_burst.hpp"
+#include "drivers/sweeps/random_storm.hpp"
+#include "drivers/sweeps/random_upset.hpp"
 
 namespace burst_scenarios_test {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/fault_kinds.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/sweeps/fault_kinds.hpp"
 
 #include <cstddef>
 #include <set>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <understudy/detail/runtime/timing/profiles.hpp>
-#include <understudy/detail/testing/sweeps/source_trial.hpp>
 
 #include <doctest/doctest.h>
 
+#include "drivers/sweeps/source_trial.hpp"
 #include "unit/testing/scripted_cluster.hpp"
 
 #include <chrono>

@@ -3,10 +3,9 @@
 // Random runs of whole nodes with their switchboards. UNDERSTUDY_SEED is the first seed.
 // UNDERSTUDY_SEEDS is the number of runs, which UNDERSTUDY_THIN divides.
 
-#include <understudy/detail/testing/wired/troubles.hpp>
-
 #include <doctest/doctest.h>
 
+#include "drivers/wired/troubles.hpp"
 #include "support/environment.hpp"
 
 #include <cstdint>

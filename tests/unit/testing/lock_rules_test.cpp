@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/lock_rules.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/sweeps/lock_rules.hpp"
 
 #include <chrono>
 #include <cstdint>

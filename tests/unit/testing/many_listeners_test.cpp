@@ -3,9 +3,9 @@
 // Counts the frames and bytes of durable nodes on simulated sockets, by the number of members.
 // UNDERSTUDY_MEMBERS=10,100,300 measures other sizes, and prints the table.
 
-#include <understudy/detail/testing/wired/process.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/wired/process.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -2,10 +2,9 @@
 
 // Opens the logs of an earlier release with whole nodes.
 
-#include <understudy/detail/testing/simulator/old_cluster.hpp>
-
 #include <doctest/doctest.h>
 
+#include "drivers/old_cluster.hpp"
 #include "scripted_cluster.hpp"
 
 #include <algorithm>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/operator_trials.hpp>
-
 #include <doctest/doctest.h>
 
+#include "drivers/sweeps/operator_trials.hpp"
 #include "unit/testing/scripted_cluster.hpp"
 
 #include <chrono>

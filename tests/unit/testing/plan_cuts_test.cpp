@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/plan_cuts.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/sweeps/plan_cuts.hpp"
 
 #include <chrono>
 #include <cstddef>

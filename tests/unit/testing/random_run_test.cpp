@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/sweeps/random_run.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/sweeps/random_run.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/simulator/rest.hpp>
 #include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
 
+#include "drivers/rest.hpp"
 #include "unit/testing/scripted_cluster.hpp"
 
 #include <cstdint>

@@ -5,9 +5,10 @@
 #include <understudy/detail/engine/membership_monitor/founding/recovery_plan.hpp>
 #include <understudy/detail/runtime/recovery/core_remains.hpp>
 #include <understudy/detail/runtime/recovery/refounding.hpp>
-#include <understudy/detail/testing/simulator/typed_cluster.hpp>
 
 #include <doctest/doctest.h>
+
+#include "drivers/typed_cluster.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/detail/testing/scripts/script.hpp>
-#include <understudy/testing/play.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/play.hpp"
+#include "drivers/scripts/script.hpp"
 
 #include <array>
 #include <cstddef>

@@ -5,11 +5,12 @@
 /// A cluster of whole nodes to play a scenario on.
 
 #include <understudy/detail/testing/simulator/membership_rules.hpp>
-#include <understudy/detail/testing/simulator/rest.hpp>
-#include <understudy/detail/testing/simulator/typed_cluster.hpp>
 #include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
+
+#include "drivers/rest.hpp"
+#include "drivers/typed_cluster.hpp"
 
 #include <algorithm>
 #include <array>

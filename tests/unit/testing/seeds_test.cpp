@@ -4,10 +4,9 @@
 // number of runs (default 2,000, which UNDERSTUDY_THIN divides). tools/programs/simulate.cpp runs
 // any number, on all cores.
 
-#include <understudy/testing/sweep.hpp>
-
 #include <doctest/doctest.h>
 
+#include "drivers/sweep.hpp"
 #include "support/environment.hpp"
 
 #include <algorithm>

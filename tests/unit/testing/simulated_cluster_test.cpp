@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 
-#include <understudy/detail/testing/simulator/typed_cluster.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/typed_cluster.hpp"
 
 #include <chrono>
 #include <cstdint>

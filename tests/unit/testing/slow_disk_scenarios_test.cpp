@@ -2,10 +2,9 @@
 
 // Tests on whole nodes whose disks are slow or hang, or whose processes pause.
 
-#include <understudy/detail/testing/sweeps/random_slow_disks.hpp>
-
 #include <doctest/doctest.h>
 
+#include "drivers/sweeps/random_slow_disks.hpp"
 #include "scripted_cluster.hpp"
 #include "support/environment.hpp"
 

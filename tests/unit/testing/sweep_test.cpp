@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <understudy/testing/sweep.hpp>
-
 #include <doctest/doctest.h>
+
+#include "drivers/sweep.hpp"
 
 #include <algorithm>
 #include <chrono>

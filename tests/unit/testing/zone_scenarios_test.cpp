@@ -2,11 +2,12 @@
 
 // Tests on whole nodes how zones begin: at a common founding, and after an update.
 
-#include <understudy/detail/testing/simulator/rest.hpp>
-#include <understudy/detail/testing/simulator/typed_cluster.hpp>
 #include <understudy/detail/testing/simulator/workload.hpp>
 
 #include <doctest/doctest.h>
+
+#include "drivers/rest.hpp"
+#include "drivers/typed_cluster.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -7,9 +7,10 @@
 /// \code
 ///   struct cart {
 ///     static constexpr std::string_view kind_name = "cart";
-///     struct add { using reply = int; std::string article; };
+///     struct add { std::string article; };
 ///     using messages = understudy::commands<add>; // append, and never reorder or remove
-///     struct count { using reply = std::size_t; };
+///     int handle(const add& what) { return ++items[what.article]; }
+///     struct count {};
 ///     using queries = understudy::queries<count>; // optional
 ///     std::size_t query(count) const { return items.size(); }
 ///     std::map<std::string, int> items;
@@ -20,14 +21,13 @@
 /// kinds of a host count their versions together.
 
 #include <understudy/core/errors.hpp>
-#include <understudy/detail/base/machine/machine_check.hpp>
+#include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/wire/versioned.hpp>
 
-#include <algorithm>
 #include <concepts>
 #include <optional>
 #include <string>
@@ -39,32 +39,17 @@ namespace understudy::structures {
 
 /// The state of one kind of named actors. Its `kind_name` has no slash, and never changes.
 template <class K>
-concept actor_kind
-    = std::default_initializable<K> && std::movable<K> && wire::codable<K>
-      && understudy::detail::names_kind<K>
-      && understudy::detail::list_traits<typename K::messages>::grows_up_to(UINT32_MAX);
+concept actor_kind = understudy::detail::storable_kind<K>;
 
 /// `M` is a message of the kind `K`.
 template <class M, class K>
 concept message_of = understudy::detail::list_traits<typename K::messages>::template count<M> == 1;
 
+/// The type of the reply to a message or a query of the kind `K`: its `reply`, or else the type
+/// that its member function returns. It is `void` for a message without a reply.
+template <class K, class R> using reply_of = understudy::detail::reply_of<K, R>;
+
 namespace mail {
-
-template <class M> struct reply_type : std::type_identity<void> {};
-template <class M>
-  requires requires { typename M::reply; }
-struct reply_type<M> : std::type_identity<typename M::reply> {};
-
-/// `M::reply`, or `void` for a message without one.
-template <class M> using reply_of = typename reply_type<M>::type;
-
-template <class Reply>
-[[nodiscard]] expected<Reply> decode_answer([[maybe_unused]] const bytes& body) {
-  if constexpr (std::is_void_v<Reply> || !wire::codable<Reply>) // `letter_to` explains the latter
-    return {};
-  else
-    return decode_reply_as<Reply>(body);
-}
 
 template <actor_kind K> [[nodiscard]] address address_of(std::string_view name) {
   return address{K::kind_name}.append("/").append(name);
@@ -79,7 +64,7 @@ template <actor_kind K> [[nodiscard]] address address_of(std::string_view name) 
 
 /// Encodes a state in the oldest version that holds it. Older clients can read its older fields.
 template <actor_kind K> [[nodiscard]] payload encode_state(const K& state) {
-  auto [data, version] = understudy::detail::encode_kind_state(state);
+  auto [data, version] = understudy::detail::encode_kind_state(wire::detail::view_of(state));
   return {std::move(data), version};
 }
 
@@ -93,23 +78,29 @@ template <actor_kind K>
 
 namespace detail {
 
-template <actor_kind K, query_of<K> Q> [[nodiscard]] bytes encode_kind_query(const Q& what) {
-  constexpr auto tag = understudy::detail::queries_traits<K>::template position<Q>;
-  return wire::encode_request(tag, what, understudy::detail::any_fields, nullptr,
-                              wire::item_order::sorted);
+using understudy::detail::kind_request;
+
+template <actor_kind K, class M> [[nodiscard]] kind_request message_for(const M& what) {
+  static_assert(message_of<M, K>, "the kind must list this message once in its `messages`");
+  return understudy::detail::request_in<K, typename K::messages>(what);
 }
 
-template <actor_kind K, class M>
-[[nodiscard]] mail::letter encode_letter(std::string_view name, const M& what, interval delay,
-                                         [[maybe_unused]] wire::item_order order) {
-  constexpr auto tag = understudy::detail::list_traits<typename K::messages>::template position<M>;
-  static_assert(message_of<M, K>, "the kind must list this message once in its `messages`");
-  bytes body;
-  if constexpr (understudy::detail::explain_messages(commands<M>{}))
-    body = wire::encode_request(tag, what, understudy::detail::any_fields, nullptr, order);
-  const auto version
-      = std::max({wire::split_request(body.view())->version, since_of<M>, since_of<K>});
-  return {mail::address_of<K>(name), {std::move(body), version}, delay};
+template <actor_kind K, query_of<K> Q> [[nodiscard]] kind_request query_for(const Q& what) {
+  return understudy::detail::request_in<K, typename understudy::detail::queries_of<K>::type>(what);
+}
+
+[[nodiscard]] inline mail::address address_for(const kind_request& what, std::string_view name) {
+  return mail::address{what.kind}.append("/").append(name);
+}
+
+[[nodiscard]] inline bytes encode_kind_query(const kind_request& what) {
+  return understudy::detail::encode_kind_request(what, wire::item_order::sorted).first;
+}
+
+[[nodiscard]] inline mail::letter encode_letter(std::string_view name, const kind_request& what,
+                                                interval delay, wire::item_order order) {
+  auto [body, version] = understudy::detail::encode_kind_request(what, order);
+  return {address_for(what, name), {std::move(body), version}, delay};
 }
 
 } // namespace detail
@@ -124,8 +115,8 @@ template <actor_kind K, class M>
     if (const auto used = understudy::detail::fields_of_transaction;
         used != understudy::detail::any_fields)
       if (M older{}; understudy::detail::reset_request(used, what, older))
-        return detail::encode_letter<K>(name, older, delay.nearest(), order);
-  return detail::encode_letter<K>(name, what, delay.nearest(), order);
+        return detail::encode_letter(name, detail::message_for<K>(older), delay.nearest(), order);
+  return detail::encode_letter(name, detail::message_for<K>(what), delay.nearest(), order);
 }
 
 } // namespace understudy::structures

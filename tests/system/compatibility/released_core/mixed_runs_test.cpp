@@ -6,10 +6,9 @@
 #include "either_core.hpp"
 
 // The simulator must come second.
-#include <understudy/detail/testing/sweeps/random_run.hpp>
-
 #include <doctest/doctest.h>
 
+#include "drivers/sweeps/random_run.hpp"
 #include "support/environment.hpp"
 
 #include <chrono>

@@ -16,7 +16,8 @@ template <std::size_t N> struct request {
 template <std::size_t... Ns> understudy::commands<request<Ns>...> list(std::index_sequence<Ns...>);
 
 TEST_CASE("a list of messages may be longer than a fold expression, and keeps its order") {
-  using all = decltype(understudy::detail::with_replies(list(std::make_index_sequence<300>{})));
+  using all
+      = decltype(understudy::detail::with_replies<void>(list(std::make_index_sequence<300>{})));
   CHECK(all::size == 600);
   CHECK(understudy::index_in<request<299>, all> == 299);
   CHECK(understudy::index_in<result<0>, all> == 300);

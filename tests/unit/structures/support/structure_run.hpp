@@ -14,11 +14,11 @@
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/detail/testing/simulator/simulated_run.hpp>
-#include <understudy/detail/testing/sweeps/run_guest.hpp>
-#include <understudy/testing/sweep.hpp>
 
 #include <doctest/doctest.h>
 
+#include "drivers/sweep.hpp"
+#include "drivers/sweeps/run_guest.hpp"
 #include "support/environment.hpp"
 #include "unit/structures/support/modeled.hpp"
 

@@ -7,8 +7,8 @@
 
 #include <understudy/detail/testing/simulator/membership_rules.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
-#include <understudy/detail/testing/simulator/rest.hpp>
 
+#include "drivers/rest.hpp"
 #include "unit/testing/deployment/scheduler.hpp"
 #include "unit/testing/deployment/strength.hpp"
 

@@ -7,9 +7,9 @@
 #include <understudy/detail/runtime/status/report.hpp>
 #include <understudy/detail/runtime/status/status_board.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
-#include <understudy/detail/testing/simulator/typed_cluster.hpp>
 #include <understudy/detail/testing/simulator/workload.hpp>
 
+#include "drivers/typed_cluster.hpp"
 #include "unit/testing/deployment/earlier_release.hpp"
 
 #include <algorithm>

@@ -11,6 +11,7 @@
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
+#include <understudy/detail/base/machine/request_entries.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/layout_node.hpp>
 #include <understudy/machine.hpp>
@@ -235,26 +236,6 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .encode_silence = encode_silence<M>};
 }
 
-template <class R> void list_request(wire::detail::layout_writer& to, std::uint32_t version) {
-  if (since_of<R> > version)
-    return to.skip();
-  to.open(&typeid(R));
-  if constexpr (!is_retired<R>)
-    to.add(R{});
-  if constexpr (requires { requires std::default_initializable<typename R::reply>; })
-    to.add(typename R::reply{});
-  to.close();
-}
-
-/// Lists the commands, queries or messages that exist in `version`, with their replies.
-template <template <class...> class List, class... Rs>
-void list_requests(List<Rs...>, wire::detail::layout_writer& to,
-                   [[maybe_unused]] std::uint32_t version) {
-  to.open();
-  (list_request<Rs>(to, version), ...);
-  to.close();
-}
-
 template <class M, class C> struct command_function {
   typename C::reply (*call)(M&, const C&, const applied_at&) = apply_to<M, C>;
 };
@@ -402,8 +383,8 @@ machine_code<M>::freeze([[maybe_unused]] const M& machine,
 template <class M>
 void machine_code<M>::list_types([[maybe_unused]] const M& machine, wire::detail::layout_writer& to,
                                  std::uint32_t version) {
-  list_requests(typename M::commands{}, to, version);
-  list_requests(typename queries_of<M>::type{}, to, version);
+  list_requests(request_entries<M, typename M::commands>, to, version);
+  list_requests(request_entries<M, typename queries_of<M>::type>, to, version);
   if constexpr (!holds_foreign_fields<M> && !combined_machine<M>)
     to.add_stored(machine);
 }

@@ -93,8 +93,8 @@ public:
   void list_types(wire::detail::layout_writer& to, std::uint32_t version) const override {
     to.select({version});
     to.open();
-    detail::list_requests(commands<>{}, to, version);
-    detail::list_requests(queries<>{}, to, version);
+    detail::list_requests({}, to, version);
+    detail::list_requests({}, to, version);
     to.close();
     to.limit_marks({detail::own_fields<M>, detail::has_service_version<M>});
     to.open();

@@ -13,14 +13,17 @@
 /// the same way.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/base/wire/any_value.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
-#include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 
 namespace understudy::wire {
 
@@ -90,25 +93,30 @@ inline void write_head(output_archive& to, const request_parts& parts) {
   to.write_size(parts.tag);
 }
 
+/// See `encode_request`.
+[[nodiscard]] UNDERSTUDY_SEAM bytes encode_tagged(std::size_t tag, value_view what,
+                                                  std::uint32_t known, bytes_pool* pool = nullptr,
+                                                  item_order order = {});
+
+/// Returns the parts of a request from a list of `count` types. Refuses a request with fields that
+/// are newer than `version`. An error begins with `what`.
+[[nodiscard]] UNDERSTUDY_SEAM expected<request_parts>
+split_listed(std::span<const std::byte> encoded, std::string_view what, std::uint32_t version,
+             std::size_t count);
+
+/// Reads the fields of a request. With `demands_version`, fails unless its type has fields of the
+/// request's version.
+[[nodiscard]] UNDERSTUDY_SEAM expected<void> read_fields(const request_parts& parts,
+                                                         std::string_view what, value_reader to,
+                                                         bool demands_version);
+
 } // namespace detail
 
 /// Returns the bytes of a request. `known` is the newest version of its state machine.
 template <codable R>
 [[nodiscard]] bytes encode_request(std::size_t tag, const R& what, std::uint32_t known,
                                    bytes_pool* pool = nullptr, item_order order = {}) {
-  output_archive archive;
-  archive.select({1, known, order});
-  archive(cereal::make_size_tag(tag), what);
-  const std::uint32_t version = archive.skipped_fields() ? oldest_version_for(what) : 1;
-  const auto protocol = detail::is_application_type<R>() ? 0 : archive.missed_protocol();
-  if (version == 1 && protocol == 0)
-    return archive.take(pool);
-  output_archive marked;
-  marked.select({version, known, order});
-  marked.select_protocol(protocol);
-  detail::write_head(marked, {.tag = tag, .version = version, .protocol = protocol});
-  marked(what);
-  return marked.take();
+  return detail::encode_tagged(tag, detail::view_of(what), known, pool, order);
 }
 
 /// Returns the parts of an encoded request, or none if its tag or a version is malformed.
@@ -127,3 +135,7 @@ split_request(std::span<const std::byte> encoded) {
 }
 
 } // namespace understudy::wire
+
+#ifndef UNDERSTUDY_COMPILED
+#include <understudy/detail/base/wire/request.ipp>
+#endif

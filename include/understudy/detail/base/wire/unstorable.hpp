@@ -29,8 +29,12 @@ template <class T> struct unstorable {
   static_assert(!is_of_caf || is_handle,
                 "this type of CAF cannot be stored: use a standard type instead, such as "
                 "std::optional for caf::optional, std::variant or std::string");
-  static_assert(is_of_caf, "this type cannot be stored: give it a `serialize` with all its fields, "
-                           "because understudy does not use CAF's `inspect`");
+  static_assert(!is_standard_type<T>(),
+                "this standard type cannot be stored: use a number, a std::string, a container, "
+                "std::optional or std::variant, or mark the field with not_stored");
+  static_assert(is_of_caf || is_standard_type<T>(),
+                "this type cannot be stored: give it a `serialize` with all its fields, "
+                "because understudy does not use CAF's `inspect`");
 };
 
 } // namespace understudy::wire::detail

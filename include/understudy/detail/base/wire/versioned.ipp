@@ -101,11 +101,6 @@ template <class Write>
   return added.take();
 }
 
-UNDERSTUDY_SEAM void write_layers(output_archive& to, value_writer value, field_versions versions) {
-  if (const auto added = layers_of(versions, value, to.missed_protocol()); !added.empty())
-    to(added);
-}
-
 UNDERSTUDY_SEAM skipped_layers read_with_layers(std::span<const std::byte> data,
                                                 std::size_t layers_bytes, value_reader value) {
   layer_map all;
@@ -121,34 +116,100 @@ UNDERSTUDY_SEAM skipped_layers read_with_layers(std::span<const std::byte> data,
   return added.skipped();
 }
 
-UNDERSTUDY_SEAM void note_partial(value_writer value, skipped_layers skipped) {
-  read_in_part.add(value, skipped);
-  has_skipped_layers = true;
-}
-
 UNDERSTUDY_SEAM void refuse_partial(value_writer value) {
   read_in_part.refuse(value);
 }
 
-UNDERSTUDY_SEAM tl::unexpected<failure> unreadable(std::span<const std::byte> data, failure&& why) {
-  if (data.empty())
-    why.detail += "; a reply is left out if its " + std::string{too_deep{depth_max}.what()};
-  return tl::unexpected<failure>{std::move(why)};
+UNDERSTUDY_SEAM bytes encode_value_in(field_versions versions, value_writer value) {
+  output_archive archive;
+  archive.select(versions);
+  value(archive);
+  return archive.take();
 }
 
-UNDERSTUDY_SEAM std::uint32_t oldest_version(value_writer value, value_copier copy) {
+UNDERSTUDY_SEAM expected<void> decode_value_in(std::uint32_t version,
+                                               std::span<const std::byte> data,
+                                               std::string_view what, value_reader value,
+                                               std::uint32_t* newest, std::uint32_t protocol) {
+  input_archive archive{data};
+  archive.select_protocol(protocol);
+  archive.select({.used = version});
+  auto done = read_all(archive, what, value);
+  if (newest)
+    *newest = archive.newest_field();
+  return done;
+}
+
+UNDERSTUDY_SEAM bytes encode_layers(value_writer value, field_versions versions, bytes_pool* pool) {
+  output_archive archive;
+  archive.select({1, versions.known, versions.order});
+  value(archive);
+  if ((archive.skipped_fields() && versions.used > 1) || archive.missed_protocol() > 0)
+    if (const auto added = layers_of(versions, value, archive.missed_protocol()); !added.empty())
+      archive(added);
+  return archive.take(pool);
+}
+
+UNDERSTUDY_SEAM bytes encode_or_omit(value_writer value, field_versions versions,
+                                     bytes_pool* pool) {
+  try {
+    return encode_layers(value, versions, pool);
+  } catch (const too_deep&) {
+    return {};
+  }
+}
+
+UNDERSTUDY_SEAM expected<void> decode_layers(std::span<const std::byte> data, std::string_view what,
+                                             const codec& code, void* value, bool adds_all_layers) {
+  bool duplicates = false; // keys may differ only in their added fields
+  auto done = read_all(data, what, [&](input_archive& archive) {
+    archive.tolerate_duplicate_keys(duplicates);
+    archive.select({.used = 1});
+    code.read(archive, value);
+    if (archive.left() == 0 && !duplicates)
+      return;
+    // The first pass has found where the layers begin. The second pass reads them too.
+    code.reset(value);
+    const auto skipped = read_with_layers(data, archive.take(archive.left()).size(), {code, value});
+    if (skipped.first > 0 && !adds_all_layers) {
+      read_in_part.add(value_writer{value_view{&code, value}}, skipped);
+      has_skipped_layers = true;
+    }
+  });
+  if (!done && data.empty())
+    done.error().detail
+        += "; a reply is left out if its " + std::string{too_deep{depth_max}.what()};
+  return done;
+}
+
+UNDERSTUDY_SEAM std::uint32_t oldest_version(value_view value) {
   const trial_encoding trial;
   std::uint32_t needed = 1;
-  for (const auto& [version, fields] : layers_of({}, value)) {
-    output_archive older;
-    older.select({.used = needed});
-    value(older);
-    auto kept = layers_of({.used = version},
-                          [&](output_archive& to) { copy(older.flush(), needed, to); });
+  for (const auto& [version, fields] : layers_of({}, value_writer{value})) {
+    const auto older = encode_value_in({.used = needed}, value);
+    auto kept = layers_of({.used = version}, [&](output_archive& to) {
+      if (const any_value copy{*value.code};
+          decode_value_in(needed, older.view(), "value", copy.reader()))
+        copy.code().write(to, copy.get());
+    });
     if (const auto found = kept.find(version); found == kept.end() || found->second != fields)
       needed = version;
   }
   return needed;
+}
+
+UNDERSTUDY_SEAM std::uint32_t version_to_await(value_view value, std::uint32_t used) {
+  struct scope {
+    std::uint32_t outer;
+    ~scope() { droppable_fields_max = outer; }
+  } const hiding{std::exchange(droppable_fields_max, used)};
+  return oldest_version(value);
+}
+
+UNDERSTUDY_SEAM expected<void> copy_as_of(std::uint32_t version, value_writer value,
+                                          value_reader older) {
+  return decode_value_in(version, encode_value_in({version}, value).view(),
+                         "a value without its new fields", older);
 }
 
 } // namespace understudy::wire::detail

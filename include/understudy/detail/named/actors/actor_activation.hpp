@@ -27,7 +27,7 @@ namespace understudy::structures::detail {
 
 /// One kind in one process. It outlives a lease, as a blocking handler can.
 struct served_kind {
-  hosted_kind given;
+  std::shared_ptr<const hosted_kind> given; ///< an actor can outlive its host
   std::shared_ptr<kind_counts> counts;
   std::shared_ptr<blocking_pool> pool;
   std::shared_ptr<const std::vector<std::string>> type_names; ///< of its messages
@@ -55,9 +55,10 @@ using served_kinds = std::map<std::string, served_kind, std::less<>>;
       };
     const std::shared_ptr<std::atomic<std::size_t>> used{counts, &counts->blocking};
     const auto names = std::make_shared<std::vector<std::string>>();
-    for (const auto* type : one.messages)
-      names->push_back(understudy::detail::readable_name(*type));
-    all[one.name] = {one, counts, std::make_shared<blocking_pool>(system, terms, used), names};
+    for (const auto& message : one.table->types->messages)
+      names->push_back(understudy::detail::readable_name(*message.type));
+    all[one.name] = {std::make_shared<const hosted_kind>(one), counts,
+                     std::make_shared<blocking_pool>(system, terms, used), names};
   }
   return all;
 }

@@ -8,9 +8,9 @@
 /// can commit after an error only if `mailboxes` or the target has refused the request.
 
 #include <understudy/detail/base/core/tools/seam.hpp>
-#include <understudy/detail/named/actors/handler_calls.hpp>
 #include <understudy/detail/named/actors/named_client.ipp>
 #include <understudy/detail/named/actors/open_calls.hpp>
+#include <understudy/detail/named/actors/serving_state.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -19,10 +19,14 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 
 namespace understudy::structures::detail {
+
+/// Maximum number of requests of one attempt, whose replies `mailboxes` stores for the next one.
+inline constexpr std::size_t requests_max = 1'000;
 
 /// The port of a host on a node or a client. Thread-safe.
 class cluster_port final : public call_port {
@@ -87,7 +91,7 @@ private:
   [[nodiscard]] shared_sender& sender() {
     const std::lock_guard lock{mutex_};
     if (!sender_)
-      sender_ = sender_for(system_, caller<mailboxes>{source_.body, source_.route});
+      sender_ = sender_at(system_, *source_.body, source_.route);
     return *sender_;
   }
 
@@ -138,9 +142,10 @@ private:
   return got;
 }
 
-UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<mail::letter> what,
-                                                   const understudy::detail::kind_outline& types,
-                                                   mail::request_terms terms) {
+/// Returns the encoded reply or an error. It decides the attempt unless that error is a certain no.
+[[nodiscard]] inline expected<bytes>
+request_in_handler(serving_state& by, expected<mail::letter> what,
+                   const understudy::detail::kind_outline& types, mail::request_terms terms) {
   const auto end_attempt = [&](mail::ending how, failure why) {
     by.decide(how, why.detail);
     return tl::unexpected{std::move(why)};
@@ -166,7 +171,7 @@ UNDERSTUDY_SEAM expected<bytes> request_in_handler(serving_state& by, expected<m
     return end_attempt(mail::ending::too_large, seen.error());
   terms.run = mail::run_terms::of(by.link->number.value).number;
   terms.seen = std::move(*seen);
-  terms.version = by.current.format >= 7 ? by.handler_version() : 0;
+  terms.version = by.current.format >= 7 ? by.version() : 0;
   mail::inner_origin own{
       {by.effects->of, static_cast<std::uint32_t>(std::ranges::count(asked, to))},
       std::move(terms)};
@@ -225,23 +230,44 @@ template <class Ask>
   });
 }
 
-UNDERSTUDY_SEAM expected<bytes> query_in_handler(serving_state& by, expected<name_query> what) {
-  if (!what)
-    return tl::unexpected{std::move(what.error())};
-  return query_with_port(by, what->to, what->asked.body,
-                         [&](call_port& port, const call_port::patience& how) {
-                           return port.query_name(std::move(*what), how);
+UNDERSTUDY_SEAM expected<bytes> serving_state::request(std::string_view to,
+                                                       const kind_request& what,
+                                                       const kind_outline& types,
+                                                       const request_options& how) {
+  const auto older = as_in_use(what.fields, false, version());
+  auto sent = what;
+  sent.fields = older ? older->view() : what.fields;
+  return request_in_handler(*this, try_letter(to, sent), types,
+                            {.may_stay = how.may_stay, .limit = how.limit});
+}
+
+UNDERSTUDY_SEAM void serving_state::reject_reply(const failure& why) {
+  decide(mail::ending::crashed, current.asked.back() + ": " + why.detail);
+}
+
+UNDERSTUDY_SEAM expected<bytes> serving_state::query(std::string_view of, const kind_request& what,
+                                                     const kind_outline& types,
+                                                     understudy::detail::state_answerer answer,
+                                                     const read_options& how) {
+  auto asked = try_query(of, {what, &types, answer}, how);
+  if (!asked)
+    return tl::unexpected{std::move(asked.error())};
+  return query_with_port(*this, asked->to, asked->asked.body,
+                         [&](call_port& port, const call_port::patience& wait) {
+                           return port.query_name(std::move(*asked), wait);
                          });
 }
 
-UNDERSTUDY_SEAM expected<bytes> query_in_handler(serving_state& by,
-                                                 understudy::detail::member_route to,
-                                                 expected<request_body> what) {
-  if (!what)
-    return tl::unexpected{std::move(what.error())};
-  return query_with_port(by, std::to_string(to.value_or(0)), std::get<query>(*what).body,
-                         [&](call_port& port, const call_port::patience& how) {
-                           return port.query_machine(to, std::move(what), how);
+UNDERSTUDY_SEAM expected<bytes>
+serving_state::query(std::uint16_t member, const machine_request& what, const read_options& how) {
+  const auto older = as_in_use(what.fields, true);
+  const auto encode = [&] { return what.encode(older ? older->get() : what.fields.at).value(); };
+  auto asked = understudy::detail::query_with(how, encode);
+  if (!asked)
+    return tl::unexpected{std::move(asked.error())};
+  return query_with_port(*this, std::to_string(member), std::get<understudy::query>(*asked).body,
+                         [&](call_port& port, const call_port::patience& wait) {
+                           return port.query_machine(member, std::move(asked), wait);
                          });
 }
 

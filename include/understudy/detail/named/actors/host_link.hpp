@@ -120,7 +120,7 @@ struct host_link : understudy::detail::handler_trace {
   virtual void report(mail::timed_result what) = 0;
   virtual void report_followed(mail::timed_result what, interval took) = 0;
   virtual void report_step(handler_step what) = 0;
-  virtual void report_reset(wire::detail::type_lister* of, std::uint32_t version, early_value rule)
+  virtual void report_reset(const wire::detail::codec* of, std::uint32_t version, early_value rule)
       = 0;
   virtual void report_end(std::string reason) = 0;
   virtual void warn(std::string text) = 0;
@@ -148,6 +148,13 @@ struct host_link : understudy::detail::handler_trace {
   [[nodiscard]] static host_link* of_this_thread() {
     auto* running = understudy::detail::handler_scope::running();
     return running && running->message != 0 ? static_cast<host_link*>(running) : nullptr;
+  }
+
+  void note_handler(std::size_t tag, bool blocks, bool may_promise) {
+    if (blocks && !is_blocking(tag))
+      blocking_tags.push_back(tag);
+    if (may_promise)
+      promising_tags.insert(tag);
   }
 
   [[nodiscard]] bool is_blocking(std::size_t tag) const {

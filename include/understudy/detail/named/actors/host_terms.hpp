@@ -48,12 +48,13 @@ namespace understudy::structures::detail {
   to.common_from = machine.common_from;
   to.check = machine.check;
   for (const auto& one : kinds) {
-    if (const auto text = std::to_string(one.version); to.has_one_version && one.version > service)
+    const auto version = kind_types{one.name, *one.types}.known;
+    if (const auto text = std::to_string(version); to.has_one_version && version > service)
       return fail(errc::invalid_option,
                   "kind " + one.name + " is newer than its service: write `"
                       + (given == 0 ? "service_version<" + text + '>' : ".version = " + text)
                       + '`');
-    to.version = std::max({to.version, one.version, service});
+    to.version = std::max({to.version, version, service});
   }
   return {};
 }
@@ -87,6 +88,8 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
                          options.stop_limit, options.active_max};
   terms.queued_max = std::max(options.active_max, mail::batch_max);
   for (const auto& one : kinds) {
+    if (!one.table)
+      return fail(errc::invalid_option, "a kind is empty: make it with structures::kind");
     if (terms.kinds.contains(one.name))
       return fail(errc::invalid_option, "two kinds have the name " + one.name);
     if (const auto bad = check(one.options))
@@ -104,13 +107,12 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
 types_of(const std::vector<hosted_kind>& kinds, std::uint32_t version, bool overrides,
          const log_sink& warn) {
   std::vector<kind_types> all;
-  for (const auto& one : kinds)
-    if (one.types) {
-      auto& added = all.emplace_back(one.name, *one.types, overrides);
-      added.known = version;
-      added.initial = one.initial;
-      added.first_initial = one.initial ? one.initial(nullptr, version) : bytes{};
-    }
+  for (const auto& one : kinds) {
+    auto& added = all.emplace_back(one.name, *one.types, overrides);
+    added.known = version;
+    added.state = one.types->state;
+    added.first_initial = added.initial(nullptr, version);
+  }
   for (const auto& one : all) {
     if (const auto good = one.types.check_own(); !good)
       return fail(good.error().code, "kind " + one.name + ": " + good.error().detail);

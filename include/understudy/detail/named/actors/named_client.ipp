@@ -4,6 +4,7 @@
 /// \file
 /// Runs the `mail::sender` and the `name_reader` of a node or client, and offers them to actors.
 
+#include <understudy/core/digest.hpp>
 #include <understudy/detail/base/core/tools/fresh_seed.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
@@ -32,6 +33,7 @@
 namespace understudy::structures::detail {
 
 using understudy::detail::call_source;
+using understudy::detail::name_reply;
 
 class sender_actor final : public understudy::detail::driving_actor<> {
 public:
@@ -111,13 +113,13 @@ public:
   static constexpr interval leave_limit = std::chrono::seconds{2};
 
   shared_sender(caf::actor_system& in, const call_source& from)
-      : system{in}, source{from.id()}, sending{in, from}, reading{in, from} {}
+      : system{in}, source{from}, sending{in, from}, reading{in, from} {}
 
   /// Returns `then` for either actor, where an exception must not cost the calls of other callers.
   template <class T> [[nodiscard]] auto guarded(result_taker<T> then) {
     return [kept = shared_from_this(), then = std::move(then)](expected<T> got) {
       if (!got)
-        kept->source.first->reword(got.error());
+        kept->source.body->reword(got.error());
       try {
         then(std::move(got));
       } catch (...) {
@@ -127,7 +129,7 @@ public:
   }
 
   caf::actor_system& system;
-  const call_source::key source;
+  const call_source source;
   const understudy::detail::driving_thread<sender_actor> sending;
   const understudy::detail::driving_thread<reader_actor> reading;
   std::function<void(interval)> leave_task = [this](interval limit) {
@@ -138,9 +140,9 @@ public:
   };
 };
 
-UNDERSTUDY_SEAM std::shared_ptr<shared_sender> sender_for(caf::actor_system& system,
-                                                          const caller<mailboxes>& from) {
-  const call_source source{from.body().shared_from_this(), from.route()};
+UNDERSTUDY_SEAM std::shared_ptr<shared_sender>
+sender_at(caf::actor_system& system, const node_body& at, std::optional<std::uint16_t> member) {
+  const call_source source{at.shared_from_this(), member};
   return shared_for<shared_sender>(std::pair{&system, source.id()}, [&] {
     auto made = std::make_shared<shared_sender>(system, source);
     if (source.body->lives) // a client never leaves
@@ -151,27 +153,11 @@ UNDERSTUDY_SEAM std::shared_ptr<shared_sender> sender_for(caf::actor_system& sys
   });
 }
 
-UNDERSTUDY_SEAM void read_state(shared_sender& by, const caller<mailboxes>& from,
-                                const mail::address& name,
-                                const understudy::detail::kind_outline& types,
-                                const read_options& how, interval timeout,
-                                result_taker<std::optional<mail::payload>> then) {
-  from.async({})
-      .query(mail::read_states{{name}}, how, timeout)
-      .then([&by, &types, name, how,
-             guarded = by.guarded(std::move(then))](const expected<mail::read_states::reply>& got) {
-        const auto state = got.map([](const auto& found) { return found.states.front(); });
-        by.reading.post([=, &types](reader_actor& in) {
-          in.check(&types, name, understudy::detail::query_for({}, how), state, guarded);
-        });
-      });
-}
-
-UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
-                                 interval timeout, result_taker<bytes> then, std::string key,
-                                 const understudy::detail::kind_outline* types,
-                                 understudy::detail::http_caller http, bool is_plain_send,
-                                 understudy::detail::admitted_caller from) {
+/// See `mail::sender::add`. `then` runs in the sender's thread, unless it gets a refusal at once.
+inline void send_letter(shared_sender& by, expected<mail::letter> what, bool wants_answer,
+                        interval timeout, result_taker<bytes> then, std::string key,
+                        const kind_outline* types, understudy::detail::http_caller http = {},
+                        bool is_plain_send = false, understudy::detail::admitted_caller from = {}) {
   if (!what && wire::detail::has_skipped_layers)
     by.sending.post([](sender_actor& in) { in.sender.renew_records(in.clock().now()); });
   if (!what)
@@ -180,7 +166,7 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
     return then(tl::unexpected{std::move(*why)});
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
                    http = std::move(http), is_plain_send, from = std::move(from),
-                   types = by.source.first->accepts_types() ? nullptr : types,
+                   types = by.source.body->accepts_types() ? nullptr : types,
                    guarded = by.guarded(std::move(then))](sender_actor& in) mutable {
     in.follow_switch(letter.body.version);
     in.sender.add(std::move(letter), wants_answer, end_of_wait(in.clock().now(), timeout),
@@ -189,8 +175,9 @@ UNDERSTUDY_SEAM void send_letter(shared_sender& by, expected<mail::letter> what,
   });
 }
 
-UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
-                              const std::stop_token& stop, result_taker<name_reply> then) {
+/// See `name_reader::add`. `then` runs in the reader's thread, unless `what` is an error.
+inline void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
+                     const std::stop_token& stop, result_taker<name_reply> then) {
   if (!what)
     return then(tl::unexpected{std::move(what.error())});
   what->timeout = timeout;
@@ -211,12 +198,91 @@ UNDERSTUDY_SEAM void ask_name(shared_sender& by, expected<name_query> what, inte
   });
 }
 
-UNDERSTUDY_SEAM expected<bytes> body_of(expected<name_reply> got) {
+/// Fails with `timed_out` if the caller has waited in vain.
+[[nodiscard]] inline expected<bytes> body_of(expected<name_reply> got) {
   if (!got)
     return tl::unexpected{std::move(got.error())};
   if (!got->body)
     return fail_publicly(errc::timed_out, "the reply to the query has not changed in time");
   return std::move(*got->body);
+}
+
+UNDERSTUDY_SEAM expected<mail::letter> try_letter(std::string_view name, const kind_request& what,
+                                                  interval delay, idempotency_key key) {
+  if (key && key->empty())
+    return fail_publicly(errc::rejected, "the idempotency key is empty");
+  try {
+    wire::detail::check_whole(what.fields);
+    return encode_letter(name, what, valid_delay(delay), wire::item_order::sorted);
+  } catch (const std::exception& e) {
+    return tl::unexpected{understudy::detail::partly_public(
+        errc::rejected, "the message cannot be encoded", std::string{": "} + e.what())};
+  }
+}
+
+UNDERSTUDY_SEAM expected<name_query> try_query(std::string_view name, const kind_query& asked,
+                                               const read_options& how, value_view known,
+                                               interval wait) {
+  try {
+    name_query made{.to = address_for(asked.what, name),
+                    .asked = understudy::detail::query_for(encode_kind_query(asked.what), how),
+                    .answer = asked.answer,
+                    .wait = wait,
+                    .types = asked.types};
+    if (known.at)
+      made.known = {digest_of(
+          wire::detail::encode_layers(known, {.order = wire::item_order::sorted}).view())};
+    return made;
+  } catch (const std::exception& e) {
+    return tl::unexpected{understudy::detail::partly_public(
+        errc::rejected, "the query cannot be encoded", std::string{": "} + e.what())};
+  }
+}
+
+[[nodiscard]] inline result_taker<bytes> copyable(answer_taker then) {
+  return [own = std::make_shared<answer_taker>(std::move(then))](const expected<bytes>& got) {
+    (*own)(got);
+  };
+}
+
+UNDERSTUDY_SEAM name_call message_call(const std::shared_ptr<shared_sender>& by, interval timeout,
+                                       std::string_view name, const kind_request& what,
+                                       const kind_outline& types, const message_terms& terms) {
+  return [by, timeout, letter = try_letter(name, what, terms.delay, terms.key), &types,
+          wants_answer = terms.wants_answer,
+          key = std::string{terms.key.value_or("")}](answer_taker then) mutable {
+    send_letter(*by, std::move(letter), wants_answer, timeout, copyable(std::move(then)),
+                std::move(key), &types);
+  };
+}
+
+UNDERSTUDY_SEAM name_call query_call(const std::shared_ptr<shared_sender>& by, interval timeout,
+                                     expected<name_query> what, const std::stop_token& stop) {
+  return [by, timeout, what = std::move(what), stop](answer_taker then) mutable {
+    ask_name(*by, std::move(what), timeout, stop,
+             [take = copyable(std::move(then))](expected<name_reply> got) {
+               take(body_of(std::move(got)));
+             });
+  };
+}
+
+UNDERSTUDY_SEAM name_call state_call(const std::shared_ptr<shared_sender>& by, interval timeout,
+                                     mail::address name, const kind_outline& types,
+                                     const read_options& how) {
+  return [by, timeout, name = std::move(name), &types, how](answer_taker then) {
+    const auto check
+        = [&own = *by, &types, name, how, guarded = by->guarded(copyable(std::move(then)))](
+              const expected<mail::read_states::reply>& got) {
+            const auto state = got.map([](const auto& found) {
+              return found.states.front().value_or(mail::payload{}).data;
+            });
+            own.reading.post([=, &types](reader_actor& in) {
+              in.check(&types, name, understudy::detail::query_for({}, how), state, guarded);
+            });
+          };
+    const async_calls<mailboxes> calls{by->source.body, {}, by->source.route};
+    calls.query(mail::read_states{{name}}, how, timeout).then(check);
+  };
 }
 
 /// The actor of one name. It passes a message on in the sender's thread, so the messages of one
@@ -303,8 +369,7 @@ UNDERSTUDY_SEAM state_check check_of_outlines(const outlines_by_kind& kinds, std
 
 UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of,
                                              std::uint16_t member) {
-  const auto by
-      = structures::detail::sender_for(of->system, caller<structures::mailboxes>{of, member});
+  const auto by = structures::detail::sender_at(of->system, *of, member);
   const auto send = [by](encoded_letter one, result_taker<reply> then) {
     structures::mail::letter what{std::move(one.to), {one.body, one.version}, one.delay};
     auto with_index = [by, then = std::move(then)](const expected<bytes>& got) {

@@ -11,6 +11,7 @@
 #include <understudy/detail/named/actors/host_terms.hpp>
 #include <understudy/detail/named/actors/kind_counts.hpp>
 #include <understudy/detail/named/host/host.hpp>
+#include <understudy/detail/named/mailboxes/derived_version.hpp>
 #include <understudy/detail/named/mailboxes/stored_kinds.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/runtime/api/own_threads.hpp>
@@ -26,6 +27,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -171,7 +173,7 @@ private:
         to.host_->on_step(of, actor, what, to.clock().now());
       });
     }
-    void report_reset(wire::detail::type_lister* of, std::uint32_t version,
+    void report_reset(const wire::detail::codec* of, std::uint32_t version,
                       early_value rule) override {
       tell([&to = to_, of, version, rule] { to.host_->on_reset(of, version, rule); });
     }
@@ -214,8 +216,7 @@ private:
     const auto& kind = kind_of(what.name);
     link->type_names = kind.type_names;
     link->calls = std::make_shared<open_calls>(plan_->port);
-    const auto actor
-        = system().spawn<serving_actor>(link, kind.given.start, what.state, what.version);
+    const auto actor = system().spawn<serving_actor>(link, kind.given, what.state, what.version);
     actor->attach_functor(
         [link, stay = stay_](const caf::error& why) { link->report_end(reason_of(why)); });
     return std::make_unique<actor_activation>(actor, kind);
@@ -443,6 +444,27 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   for (const auto& [name, one] : plan->kinds)
     counts[name] = one.counts;
   return named_host{std::move(part), std::move(counts), stopper};
+}
+
+UNDERSTUDY_SEAM expected<named_host> detail::spawn_tables(const caller<mailboxes>& from,
+                                                          std::span<const kind_table* const> kinds,
+                                                          std::span<void* const> shared,
+                                                          const host_options& options) {
+  std::vector<hosted_kind> all;
+  all.reserve(kinds.size());
+  for (const auto* one : kinds)
+    all.emplace_back(*one, std::vector<void*>{shared.begin(), shared.end()});
+  return spawn_host(from.body().system, from, std::move(all), options);
+}
+
+UNDERSTUDY_SEAM std::uint32_t detail::version_of_tables(const caller<mailboxes>& at,
+                                                        std::span<const kind_table* const> kinds) {
+  std::vector<kind_types> all;
+  all.reserve(kinds.size());
+  for (const auto* one : kinds)
+    all.emplace_back(std::string{one->name}, *one->types);
+  const auto got = at.query(mail::read_layouts{}, {consistency::local}).get();
+  return derived_version(all, got.value_or(mail::read_layouts::reply{}));
 }
 
 UNDERSTUDY_SEAM std::size_t named_host::actors() const {

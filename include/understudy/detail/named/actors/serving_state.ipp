@@ -4,32 +4,136 @@
 /// \file
 /// Begins the messages of a named actor, collects their effects, and reports their results.
 
+#include <understudy/core/refusal.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
-#include <understudy/detail/named/actors/serving_actor.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
+#include <understudy/detail/named/actors/serving_state.hpp>
 
 #include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
+#include <string_view>
 #include <typeinfo>
 #include <utility>
 #include <vector>
 
 namespace understudy::structures::detail {
 
+UNDERSTUDY_SEAM serving_state::serving_state(const hosted_kind& kind, caf::event_based_actor& owner,
+                                             std::shared_ptr<host_link> to, std::uint32_t in_use,
+                                             const std::optional<mail::payload>& stored)
+    : self{&owner}, link{std::move(to)}, kind_{kind}, table_{*kind.table},
+      value_{*table_.types->state}, version_{in_use} {
+  for (std::size_t tag = 0; tag < table_.types->messages.size(); ++tag)
+    link->note_handler(tag, table_.handlers[tag].blocks, table_.handlers[tag].may_wait);
+  start(stored);
+}
+
+UNDERSTUDY_SEAM serving_state::~serving_state() = default;
+
+// -- the state ------------------------------------------------------------------------------------
+
+/// The state must be the initial one.
 UNDERSTUDY_SEAM void serving_state::start(const std::optional<mail::payload>& stored) {
   load(stored);
   stored_ = stored ? *stored : save();
 }
 
-UNDERSTUDY_SEAM void serving_state::begin_run(mail::timed_work first) {
-  report_stray_change();
-  run_ = {.began = self->clock().now()};
-  if (!first.followers.empty() && !link->may_wait(first))
-    run_.followers = std::move(first.followers);
-  begin(first, run_.began);
+/// The state must be the initial one.
+UNDERSTUDY_SEAM void serving_state::load(const std::optional<mail::payload>& stored) {
+  if (!stored)
+    return;
+  if (const auto read
+      = wire::detail::decode_layers(stored->data.view(), "state", value_.code(), value_.get());
+      !read)
+    throw tl::bad_expected_access<failure>{read.error()};
+  if (stored->version <= table_.types->declared_version)
+    return;
+  wire::output_archive all;
+  value_.code().write(all, value_.get());
+  if (stored->version > all.newest_field())
+    throw std::runtime_error{"its state has version " + std::to_string(stored->version)
+                             + ", which this build of the kind lacks"};
+}
+
+UNDERSTUDY_SEAM mail::payload serving_state::save() const {
+  auto [data, newest] = understudy::detail::encode_kind_state(value_.view());
+  return {std::move(data), newest};
+}
+
+UNDERSTUDY_SEAM void* serving_state::state() {
+  if (!effects && !before_access_ && has_behavior) {
+    before_access_ = save().data;
+    post_from_outside(forget_type(self->ctrl()), actor_task{[this] { report_stray_change(); }});
+  }
+  return value_.get();
+}
+
+UNDERSTUDY_SEAM void serving_state::report_stray_change() {
+  if (const auto before = std::exchange(before_access_, std::nullopt);
+      before && *before != save().data)
+    link->warn(link->name
+               + " has changed its state without a message, so the change can get "
+                 "lost: keep the message open with a promise, or use a blocking handler");
+}
+
+// -- fields that are not yet in use ---------------------------------------------------------------
+
+UNDERSTUDY_SEAM std::optional<wire::detail::any_value>
+serving_state::as_in_use(value_view value, bool leaves, std::uint32_t last) {
+  const auto in_use = fields_in_use(leaves);
+  const auto used = std::min(in_use, last);
+  if (used >= link->resets.until || !value.code->make
+      || wire::detail::oldest_version(value) <= used)
+    return std::nullopt;
+  const auto needed = wire::detail::version_to_await(value, used);
+  if (needed > in_use)
+    await_switch(value.code, in_use);
+  if (needed > used)
+    return std::nullopt;
+  wire::detail::any_value older{*value.code};
+  if (const auto done = wire::detail::copy_as_of(used, value, older.reader()); !done) {
+    current.mistake = done.error().detail; // two keys would merge
+    return std::nullopt;
+  }
+  link->report_reset(value.code, used, may_drop);
+  return older;
+}
+
+UNDERSTUDY_SEAM void serving_state::await_switch(const wire::detail::codec* type,
+                                                 std::uint32_t in_use) {
+  if (!effects)
+    return;
+  effects->again = {.pause = std::chrono::seconds{1}, .is_deferral = true};
+  decide(mail::ending::crashed, "it sets a field of the next version");
+  link->report_reset(type, in_use, must_wait);
+}
+
+/// It reads the stored fields in place, so the others keep their values. That fails for a type
+/// whose `load` appends.
+UNDERSTUDY_SEAM void serving_state::reset_later_fields() {
+  const auto older = as_in_use(value_.view(), false);
+  if (!older)
+    return;
+  const wire::field_versions all{.order = wire::item_order::sorted};
+  const auto wanted = wire::detail::encode_value_in(all, older->view());
+  if (wire::detail::decode_value_in(all.used, wanted.view(), "state", value_.reader())
+      && wire::detail::encode_value_in(all, value_.view()) == wanted)
+    return;
+  value_.code().reset(value_.get());
+  if (const auto read = wire::detail::copy_as_of(version_, older->view(), value_.reader()); !read)
+    throw std::runtime_error{read.error().detail};
+}
+
+// -- the calls of handlers ------------------------------------------------------------------------
+
+UNDERSTUDY_SEAM std::shared_ptr<handler_context> serving_state::share() {
+  return shared_from_this();
 }
 
 UNDERSTUDY_SEAM mail::timed_result* serving_state::effects_of(const std::string& function) {
@@ -38,11 +142,12 @@ UNDERSTUDY_SEAM mail::timed_result* serving_state::effects_of(const std::string&
   return effects ? &*effects : nullptr;
 }
 
-UNDERSTUDY_SEAM void serving_state::note_access() {
-  if (effects || before_access_ || !has_behavior)
-    return;
-  before_access_ = save().data;
-  post_from_outside(forget_type(self->ctrl()), actor_task{[this] { report_stray_change(); }});
+UNDERSTUDY_SEAM mail::letter serving_state::letter(std::string_view to, kind_request what,
+                                                   interval delay) {
+  wire::detail::check_whole(what.fields);
+  const auto older = as_in_use(what.fields, false);
+  what.fields = older ? older->view() : what.fields;
+  return encode_letter(to, what, valid_delay(delay), wire::item_order::of_container);
 }
 
 UNDERSTUDY_SEAM void serving_state::change_timer(const std::string& function,
@@ -53,30 +158,91 @@ UNDERSTUDY_SEAM void serving_state::change_timer(const std::string& function,
   }
 }
 
-UNDERSTUDY_SEAM void serving_state::set_periodic_timer(mail::timer_change what, interval period) {
+UNDERSTUDY_SEAM void serving_state::set_timer(std::string_view key, const kind_request& what,
+                                              interval delay) {
+  change_timer("set_timer", {std::string{key}, letter(name(), what, {}).body, valid_delay(delay)});
+}
+
+UNDERSTUDY_SEAM void serving_state::set_periodic_timer(std::string_view key,
+                                                       const kind_request& what, interval period,
+                                                       interval first) {
+  mail::timer_change made{std::string{key}, letter(name(), what, {}).body, valid_delay(first)};
   auto* all = effects_of("set_periodic_timer");
   if (!all)
     return;
   if (period <= interval{0})
-    current.mistake = "the period of the timer '" + what.key + "' must be above 0";
-  std::erase_if(all->timers, [&](const auto& one) { return one.key == what.key && one.body; });
-  what.period = std::max(period, mail::period_min);
-  all->timers.push_back(std::move(what));
+    current.mistake = "the period of the timer '" + made.key + "' must be above 0";
+  std::erase_if(all->timers, [&](const auto& one) { return one.key == key && one.body; });
+  made.period = std::max(valid_delay(period), mail::period_min);
+  all->timers.push_back(std::move(made));
 }
 
-UNDERSTUDY_SEAM void serving_state::send(mail::letter what) {
-  if (mail::lacks_name(what.to))
-    decide(mail::ending::refused, mail::empty_name_text(what.to));
+UNDERSTUDY_SEAM void serving_state::cancel_timer(std::string_view key) {
+  change_timer("cancel_timer", {std::string{key}});
+}
+
+UNDERSTUDY_SEAM void serving_state::send(std::string_view to, const kind_request& what,
+                                         interval delay) {
+  auto made = letter(to, what, delay);
+  if (mail::lacks_name(made.to))
+    decide(mail::ending::refused, mail::empty_name_text(made.to));
   if (auto* all = effects_of("send"))
-    all->letters.push_back(std::move(what));
+    all->letters.push_back(std::move(made));
 }
 
-UNDERSTUDY_SEAM void serving_state::submit(expected<bytes> command, const std::type_info* lasting,
-                                           bool must_be_met) {
+UNDERSTUDY_SEAM void serving_state::submit(const machine_request& what,
+                                           const std::type_info* lasting, bool must_be_met) {
+  const auto older = as_in_use(what.fields, true);
+  auto command = what.encode(older ? older->get() : what.fields.at);
   if (command)
     command = understudy::detail::command_group::part{std::move(*command), must_be_met}.encode();
   if (effects_of("submit"))
     current.submitted.add(std::move(command), lasting);
+}
+
+UNDERSTUDY_SEAM void serving_state::erase() {
+  if (auto* all = effects_of("erase")) {
+    all->erases = true;
+    all->timers.clear();
+  }
+}
+
+UNDERSTUDY_SEAM void serving_state::retry_later(interval pause) {
+  if (auto* all = effects_of("retry_later"))
+    all->again = {.pause = pause, .is_deferral = true};
+}
+
+UNDERSTUDY_SEAM std::string serving_state::message_key() {
+  link->acts_outside = true;
+  return mail::key_of(current.salt, current.id);
+}
+
+UNDERSTUDY_SEAM fencing_token serving_state::token() {
+  link->acts_outside = true;
+  return link->token;
+}
+
+UNDERSTUDY_SEAM bool serving_state::is_held() {
+  link->acts_outside = true;
+  return link->is_sole();
+}
+
+// -- the result of a message ----------------------------------------------------------------------
+
+UNDERSTUDY_SEAM void serving_state::take_reply(value_view reply) {
+  // An old caller must see no layer that is not in use: see wire/partial_types.hpp.
+  const auto used = fields_in_use(true);
+  const auto older = as_in_use(reply, true);
+  current.reply = wire::detail::encode_layers(older ? older->view() : reply,
+                                              {used < link->resets.until ? used : UINT32_MAX});
+}
+
+UNDERSTUDY_SEAM void serving_state::reject_narrowed(const std::string& from,
+                                                    const std::string& to) {
+  const auto& type = *table_.types->messages[current.tag].type;
+  current.mistake = "the reply to " + understudy::detail::readable_name(type)
+                    + " was narrowed from " + from + " to " + to
+                    + ": give `reply` the handler's type";
 }
 
 UNDERSTUDY_SEAM void serving_state::decide(mail::ending how, const std::string& reason) {
@@ -90,16 +256,24 @@ UNDERSTUDY_SEAM void serving_state::on_return(bool may_stay_open) {
     link->report_step(handler_step::returned);
 }
 
-UNDERSTUDY_SEAM bool serving_state::block(std::function<caf::message()> run) {
-  if (!effects || blocked || self->current_sender() != self->ctrl())
-    return false;
-  blocked = {std::move(run), self->make_response_promise()};
+UNDERSTUDY_SEAM void serving_state::block(blocking_call call) {
+  blocked = std::move(call);
   link->clock.leave(self->clock().now());
   link->report_step(handler_step::needs_thread);
+}
+
+UNDERSTUDY_SEAM bool serving_state::block_request(std::function<caf::message()> run) {
+  if (!effects || blocked || self->current_sender() != self->ctrl())
+    return false;
+  block({std::move(run), [reply = self->make_response_promise()](caf::message got) mutable {
+           reply.deliver(std::move(got));
+         }});
   return true;
 }
 
-UNDERSTUDY_SEAM void serving_state::succeed(bytes reply) {
+UNDERSTUDY_SEAM void serving_state::conclude() {
+  if (const auto why = std::exchange(current.error, std::nullopt))
+    return on_error(*why);
   if (!effects->again.is_deferral && !current.decided && !effects->erases)
     reset_later_fields();
   if (effects->again.is_deferral || current.decided)
@@ -112,11 +286,13 @@ UNDERSTUDY_SEAM void serving_state::succeed(bytes reply) {
   effects->command = std::move(*joined);
   if (auto& run = effects->again.run)
     run->acts_outside = link->acts_outside;
-  if (effects->erases)
+  if (effects->erases) {
+    value_.code().reset(value_.get());
     start(std::nullopt);
-  else if (auto now = save(); now.data != stored_.data)
+  } else if (auto now = save(); now.data != stored_.data) {
     effects->state = stored_ = std::move(now);
-  effects->reply = std::move(reply);
+  }
+  effects->reply = std::move(current.reply);
   report(std::move(*effects));
 }
 
@@ -127,6 +303,7 @@ UNDERSTUDY_SEAM void serving_state::end_with(mail::ending how, const std::string
 UNDERSTUDY_SEAM void serving_state::end_with(mail::ending how, const failure& why) {
   if (const auto end = std::exchange(current.decided, std::nullopt))
     return end_with(end->how, end->reason);
+  value_.code().reset(value_.get());
   load(stored_);
   auto again = effects->again;
   again.is_deferral = again.is_deferral && how != mail::ending::too_large;
@@ -157,31 +334,58 @@ UNDERSTUDY_SEAM void serving_state::on_error(const caf::error& why) {
                                           given.public_text}));
 }
 
-UNDERSTUDY_SEAM bool serving_state::note_reset(const expected<void>& done,
-                                               wire::detail::type_lister* type,
-                                               std::uint32_t used) {
-  if (done)
-    link->report_reset(type, used, may_drop);
-  else
-    current.mistake = done.error().detail;
-  return done.has_value();
+// -- runs -----------------------------------------------------------------------------------------
+
+UNDERSTUDY_SEAM void serving_state::begin_run(mail::timed_work first, std::uint32_t in_use) {
+  version_ = in_use;
+  report_stray_change();
+  run_ = {.began = self->clock().now()};
+  if (!first.followers.empty() && !link->may_wait(first))
+    run_.followers = std::move(first.followers);
+  next_ = std::move(first);
+  continue_run();
 }
 
-UNDERSTUDY_SEAM void serving_state::await_switch(wire::detail::type_lister* type,
-                                                 std::uint32_t in_use) {
-  if (!effects)
+UNDERSTUDY_SEAM void serving_state::continue_run() {
+  if (std::exchange(is_in_run_, true))
     return;
-  effects->again = {.pause = std::chrono::seconds{1}, .is_deferral = true};
-  decide(mail::ending::crashed, "it sets a field of the next version");
-  link->report_reset(type, in_use, must_wait);
+  while (const auto what = std::exchange(next_, std::nullopt))
+    begin(*what, run_.begun == 0 ? run_.began : self->clock().now());
+  is_in_run_ = false;
 }
 
-UNDERSTUDY_SEAM void serving_state::report_stray_change() {
-  if (const auto before = std::exchange(before_access_, std::nullopt);
-      before && *before != save().data)
-    link->warn(link->name
-               + " has changed its state without a message, so the change can get "
-                 "lost: keep the message open with a promise, or use a blocking handler");
+UNDERSTUDY_SEAM void serving_state::deliver(const bytes& message) {
+  auto got = understudy::detail::decode_request(table_.types->messages, message, "message");
+  if (!got) // only a retired message is rejected
+    return end_with(got.error().code == errc::rejected ? mail::ending::refused
+                                                       : mail::ending::crashed,
+                    got.error().detail);
+  current.tag = got->tag;
+  const auto& handler = table_.handlers[got->tag];
+  if (kind_.long_form)
+    return handler.call(*this, value_.get(), got->fields.get(), nullptr);
+  if (!handler.blocks) {
+    call_member(handler, got->fields.get());
+    on_return(false);
+    return conclude();
+  }
+  const auto fields = std::make_shared<wire::detail::any_value>(std::move(got->fields));
+  const auto run = [this, &handler, fields] {
+    call_member(handler, fields->get());
+    return caf::message{};
+  };
+  block({run, [this](const caf::message& thrown) {
+           thrown.empty() ? conclude() : on_error(thrown.get_as<caf::error>(0));
+         }});
+}
+
+UNDERSTUDY_SEAM void serving_state::call_member(const handler_row& handler, void* message) {
+  const key_demand demand{*link, false};
+  try {
+    handler.call(*this, value_.get(), message, kind_.shared.data());
+  } catch (const refusal& refused) {
+    current.error = as_caf_error(refused.why());
+  }
 }
 
 UNDERSTUDY_SEAM void serving_state::begin(const mail::timed_work& what, instant now) {
@@ -215,8 +419,8 @@ UNDERSTUDY_SEAM void serving_state::report(mail::timed_result what) {
   }
   const auto now = self->clock().now();
   link->report_followed(std::move(what), now - link->clock.read(now).began.value_or(now));
-  const auto next = std::move(run_.followers[run_.begun++]);
-  begin(next, now);
+  next_ = std::move(run_.followers[run_.begun++]);
+  continue_run();
 }
 
 UNDERSTUDY_SEAM bool serving_state::continues_after(const mail::timed_result& what) {

@@ -89,7 +89,7 @@ private:
         to.host_.on_step(of, actor, what, to.now_);
       });
     }
-    void report_reset(wire::detail::type_lister* of, std::uint32_t version,
+    void report_reset(const wire::detail::codec* of, std::uint32_t version,
                       early_value rule) override {
       tell_([&to = to_, of, version, rule] { to.host_.on_reset(of, version, rule); });
     }
@@ -113,7 +113,7 @@ private:
     link->type_names = kind.type_names;
     link->calls = std::make_shared<open_calls>(context_.port);
     const auto actor
-        = context_.system.spawn<serving_actor>(link, kind.given.start, what.state, what.version);
+        = context_.system.spawn<serving_actor>(link, kind.given, what.state, what.version);
     actor->attach_functor([link](const caf::error& why) { link->report_end(reason_of(why)); });
     return std::make_unique<actor_activation>(
         actor, kind, std::bind_front(&bench_tasks::add, &context_.tasks, std::weak_ptr{link}));

@@ -70,7 +70,7 @@ public:
       life_.discard(*found, reason, now);
   }
 
-  void on_reset(wire::detail::type_lister* type, std::uint32_t version, early_value rule) {
+  void on_reset(const wire::detail::codec* type, std::uint32_t version, early_value rule) {
     update_.on_reset(type, version, rule);
   }
 

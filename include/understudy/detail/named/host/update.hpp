@@ -61,10 +61,12 @@ public:
   explicit host_update(host_context& in) : in_{in} {}
 
   /// Takes the type of a value whose fields after `version` an actor has reset, or waits for.
-  void on_reset(wire::detail::type_lister* type, std::uint32_t version, early_value rule) {
+  void on_reset(const wire::detail::codec* type, std::uint32_t version, early_value rule) {
     if (in_.version >= in_.terms.version || !reset_.emplace(type, rule).second)
       return;
-    const wire::detail::build_types own{type};
+    const wire::detail::build_types own{[type](wire::detail::layout_writer& to, std::uint32_t) {
+      understudy::detail::list_initial(type, to);
+    }};
     const auto marks
         = rule == may_drop ? own.marks({may_drop}) : own.marks({must_wait, early_value::unstated});
     std::string names;
@@ -162,7 +164,7 @@ private:
   log_index checked_ = {};    ///< it uses no later version up to this entry
   std::uint64_t stride_ = 1;  ///< from `settled` to the version of the next check
   std::pair<std::uint32_t, std::uint64_t> refused_; ///< the version and the placement of a raise
-  std::set<std::pair<wire::detail::type_lister*, early_value>> reset_;
+  std::set<std::pair<const wire::detail::codec*, early_value>> reset_;
 };
 
 } // namespace understudy::structures::detail

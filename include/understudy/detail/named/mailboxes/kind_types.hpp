@@ -8,6 +8,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
+#include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/named/mailboxes/layout_table.hpp>
 #include <understudy/wire/versioned.hpp>
@@ -15,28 +16,18 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <utility>
 
 namespace understudy::structures::detail {
 
-/// Encodes the fields of a state up to `version`: of `recorded`, or else of the initial state.
-/// Returns no bytes if that fails.
-using initial_encoder = bytes (*)(const bytes* recorded, std::uint32_t version);
-
-template <class K> bytes encode_initial(const bytes* recorded, std::uint32_t version) try {
-  return wire::encode_layered(recorded ? wire::decode_layered<K>(recorded->view(), "state").value()
-                                       : K{},
-                              {.used = version, .order = wire::item_order::sorted});
-} catch (...) {
-  return {};
-}
-
 /// One kind in this build.
 struct kind_types {
   kind_types(std::string kind, const understudy::detail::kind_outline& of, bool overrides = false)
-      : name{std::move(kind)}, types{of.list, overrides, true}, since{of.since}, known{of.version},
-        messages{of.messages} {
+      : name{std::move(kind)},
+        types{std::bind_front(understudy::detail::list_kind, std::cref(of)), overrides, true},
+        since{of.since}, known{of.version}, messages{of.messages.size()} {
     if (const auto marks = types.marks(); !marks.empty())
       known = std::max(known, marks.rbegin()->first);
     own = known;
@@ -48,20 +39,32 @@ struct kind_types {
   std::uint32_t known;   ///< the version of this kind, or of its host
   std::uint32_t own = 1; ///< the version of this kind
   std::size_t messages;
-  initial_encoder initial = nullptr; ///< only a host has it
-  bytes first_initial = {};          ///< at the start of the host
+  const wire::detail::codec* state = nullptr; ///< only a host has it
+  bytes first_initial = {};                   ///< at the start of the host
+
+  /// Encodes the fields of a state up to `version`: of `recorded`, or else of the initial state.
+  /// Returns no bytes if that fails.
+  [[nodiscard]] bytes initial(const bytes* recorded, std::uint32_t version) const try {
+    const wire::detail::any_value value{*state};
+    if (recorded && !wire::detail::decode_layers(recorded->view(), "state", *state, value.get()))
+      return {};
+    return wire::detail::encode_layers(value.view(),
+                                       {.used = version, .order = wire::item_order::sorted});
+  } catch (...) {
+    return {};
+  }
 
   /// The record of the initial state is a row beside that of the kind.
   [[nodiscard]] std::string initial_row() const { return name + '/'; }
 
   /// Returns false for an initial state that comes from a clock, or is random.
   [[nodiscard]] bool has_fixed_initial() const {
-    return initial && !first_initial.empty() && initial(nullptr, known) == first_initial;
+    return state && !first_initial.empty() && initial(nullptr, known) == first_initial;
   }
 
   [[nodiscard]] understudy::detail::recorded_layout initial_in(std::uint32_t version) const {
-    auto state = initial(nullptr, version);
-    return {version, digest_of(state.view()) | 1, std::move(state)};
+    auto data = initial(nullptr, version);
+    return {version, digest_of(data.view()) | 1, std::move(data)};
   }
 
   /// Fails if the actors without a stored state would change. A handler stores none while the

@@ -10,7 +10,7 @@
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/calls/http_caller.hpp>
-#include <understudy/detail/base/core/versions/recorded_layout.hpp>
+#include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/base/machine/state_answerer.hpp>
 #include <understudy/detail/base/machine/state_check.hpp>
 
@@ -58,7 +58,7 @@ struct name_query {
   asked_by by = {};
 };
 
-/// Makes the `name_query` of a kind. named/named_client.hpp defines it.
+/// Makes the `name_query` of a kind. named/name_calls.hpp defines it.
 template <class Kind> struct kind_queries;
 
 struct name_reply {
@@ -87,12 +87,6 @@ using kind_checker
 
 /// named/named_client.hpp specializes it.
 template <class M, bool HasKinds> inline constexpr kind_checker kind_checker_for = nullptr;
-
-/// Runs kinds of named actors in a service. named/short_form.hpp specializes it for `true`.
-template <bool HasKinds, class... Kinds> struct kind_hosting {
-  static_assert(HasKinds, "name at least one kind");
-  static_assert(!HasKinds, "named actors need #include <understudy/named.hpp>");
-};
 
 } // namespace detail
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Takes the calls and actor messages of `caller::member` to a member of a combined machine.
+/// Takes the actor messages of `caller::member` to a member of a combined machine.
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/calls.hpp>
@@ -14,20 +14,8 @@
 #include <understudy/machine.hpp>
 
 #include <cstdint>
-#include <optional>
-#include <vector>
 
 namespace understudy::detail {
-
-/// The number of the member that a handle addresses. None: the node's whole state machine.
-using member_route = std::optional<std::uint16_t>;
-
-/// Puts the address of a member in front of a command or query.
-UNDERSTUDY_SEAM void address_to(std::uint16_t member, expected<request_body>& request);
-
-/// Returns `requests` with the address of `route`, if it has one.
-[[nodiscard]] UNDERSTUDY_SEAM std::vector<expected<request_body>>
-routed(member_route route, std::vector<expected<request_body>> requests);
 
 /// Encodes a message into `to`. Returns false if the message is not a command or query.
 using request_reader = bool (*)(caf::mailbox_element& message, member_request& to);

@@ -1,32 +1,12 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/runtime/api/member_route.hpp>
 
 #include <cstdint>
 #include <utility>
-#include <variant>
-#include <vector>
 
 namespace understudy::detail {
-
-UNDERSTUDY_SEAM void address_to(std::uint16_t member, expected<request_body>& request) {
-  if (!request)
-    return;
-  if (auto* written = std::get_if<command>(&*request))
-    written->body = wire::address_request(member, written->body);
-  else if (auto* asked = std::get_if<query>(&*request))
-    asked->body = wire::address_request(member, asked->body);
-}
-
-UNDERSTUDY_SEAM std::vector<expected<request_body>>
-routed(member_route route, std::vector<expected<request_body>> requests) {
-  if (route)
-    for (auto& one : requests)
-      address_to(*route, one);
-  return requests;
-}
 
 /// The actor of one member. Two members may take the same types of messages, so each needs its own
 /// address.

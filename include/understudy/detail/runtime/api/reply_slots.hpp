@@ -8,7 +8,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/request_body.hpp>
 #include <understudy/detail/runtime/api/call_slot.hpp>
-#include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/node_calls.hpp>
 #include <understudy/machine.hpp>
 
 #include <atomic>
@@ -82,7 +82,7 @@ calls_for(const node_body& body, std::vector<expected<request_body>> commands, T
     if (commands[i])
       calls.push_back({std::move(*commands[i]), std::move(slot), {}, checked::yes});
     else // counts the error, and passes it to the slot
-      body.call(std::move(commands[i]), {}, std::move(slot));
+      begin_call(body, std::move(commands[i]), {}, std::move(slot));
   }
   return calls;
 }

@@ -12,6 +12,7 @@
 #include <understudy/detail/runtime/actors/shell/node_context.hpp>
 #include <understudy/detail/runtime/actors/shell/workplace.hpp>
 #include <understudy/detail/runtime/api/node_body.hpp>
+#include <understudy/detail/runtime/api/node_calls.hpp>
 #include <understudy/detail/runtime/api/node_guests.hpp>
 #include <understudy/detail/runtime/api/open_endings.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
@@ -65,7 +66,7 @@ inline void refuse(const node_body& at, std::span<outside_call> calls, errc code
       answer_async(at.system, std::move(one.slot), why);
 }
 
-inline void begin_calls(const node_body& at, std::span<outside_call> calls, interval deadline) {
+inline void hand_over_calls(const node_body& at, std::span<outside_call> calls, interval deadline) {
   if (is_between_lives(*at.shared))
     return refuse(at, calls, errc::removed, "this node enters again: try again later");
   if (at.shared->closed) // the slots report `stopped` when they are destroyed
@@ -195,13 +196,13 @@ UNDERSTUDY_SEAM void node_body::call(std::span<outside_call> calls, interval dea
   if (const auto now = newest(); now->shared->stopping)
     shared->board.count_refused(errc::stopped, calls.size());
   else
-    detail::begin_calls(*now, calls, deadline);
+    detail::hand_over_calls(*now, calls, deadline);
 }
 
 UNDERSTUDY_SEAM void node_body::call_for_ending(request_body&& what, interval deadline,
                                                 call_slot&& slot) const {
   outside_call one{std::move(what), std::move(slot)};
-  detail::begin_calls(*newest(), {&one, 1}, deadline);
+  detail::hand_over_calls(*newest(), {&one, 1}, deadline);
 }
 
 UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval deadline,
@@ -400,6 +401,21 @@ node_body::journal(result_taker<std::vector<journal_line>> then) const {
     return lines{all.begin(), all.end()};
   };
   return detail::ask_monitor<lines>(*this, look, std::move(then));
+}
+
+UNDERSTUDY_SEAM void detail::begin_calls(const node_body& at, std::span<outside_call> calls,
+                                         interval deadline) {
+  at.call(calls, deadline);
+}
+
+UNDERSTUDY_SEAM void detail::begin_call(const node_body& at, expected<request_body>&& what,
+                                        interval deadline, call_slot&& slot, checked is) {
+  at.call(std::move(what), deadline, std::move(slot), is);
+}
+
+UNDERSTUDY_SEAM void detail::reserve_calls(const node_body& at, std::size_t count,
+                                           result_taker<reservation> then) {
+  at.reserve(count, std::move(then));
 }
 
 UNDERSTUDY_SEAM void node_body::crash() const {

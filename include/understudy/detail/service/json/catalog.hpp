@@ -32,8 +32,6 @@ struct catalog_entry {
   wire::detail::shared_description reply = nullptr; ///< of a stream: the payload. May be null
   std::string structure = {}; ///< `mailboxes`, `queue`, `locks` or `topics`, or empty
   bool for_operators = true;  ///< false: only the holder of a lease may send it
-  /// Set for a message, because `mailboxes` accepts any bytes.
-  expected<void> (*check)(const bytes& message) = nullptr;
   understudy::detail::state_answerer answer = nullptr;     ///< set for a query of a kind
   const understudy::detail::kind_outline* types = nullptr; ///< set for a kind
   understudy::detail::command_opener open = nullptr;       ///< set for a command with parts
@@ -71,7 +69,7 @@ struct catalog {
     std::string name = {};
     wire::detail::shared_description state = nullptr;
     std::vector<catalog_entry> requests = {}; ///< the messages by tag, and then the queries
-    understudy::detail::state_recoder recode = nullptr;
+    const understudy::detail::kind_outline* types = nullptr;
   };
   struct named_member {
     std::string name = {}; ///< empty: the whole state machine

@@ -109,18 +109,17 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
       add_member(made, member, names);
     for (const auto& row : service.kinds) {
       auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state()});
-      one.recode = row.recode;
+      one.types = row.types;
       add_entries(one.requests,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::message,
-                   .since = row.since,
-                   .check = row.check,
+                   .since = row.types->since,
                    .types = row.types},
                   row.messages);
       add_entries(one.requests,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::query,
-                   .since = row.since,
+                   .since = row.types->since,
                    .answer = row.answer,
                    .types = row.types},
                   row.queries);
@@ -256,8 +255,10 @@ UNDERSTUDY_SEAM expected<converted_value> catalog_entry::encode(const std::strin
   if (!made)
     return made;
   made->data = wire::join_request({tag, made->data.view(), made->version});
-  if (auto good = check ? check(made->data) : expected<void>{}; !good)
-    return tl::unexpected{std::move(good.error())};
+  if (is == sort::message) // `mailboxes` accepts any bytes
+    if (auto good = understudy::detail::decode_request(types->messages, made->data, "the message");
+        !good)
+      return tl::unexpected{std::move(good.error())};
   return made;
 }
 

@@ -89,10 +89,13 @@ read_state(const catalog& all, const std::string& address, const std::string& js
     return made;
   try {
     field_checker{is_new}.check(*kind->state, parse_json_tree(json).value());
-    return kind->recode(made->data, made->version).map([&](const auto& stored) {
-      std::tie(made->data, made->version) = stored;
-      return *made;
-    });
+    const wire::detail::any_value state{*kind->types->state};
+    return wire::detail::decode_value_in(made->version, made->data.view(), "the state",
+                                         state.reader())
+        .map([&] {
+          std::tie(made->data, made->version) = understudy::detail::encode_kind_state(state.view());
+          return *made;
+        });
   } catch (const conversion_failure& failed) {
     return tl::unexpected{failed.why};
   } catch (const std::exception& e) {

@@ -325,6 +325,11 @@ UNDERSTUDY_SEAM void admin_port::drop_routes() {
   parts_->loop.call([&] { parts_->drop_routes(); });
 }
 
+UNDERSTUDY_SEAM void web::router::route(std::string method, std::string path, route_handler handler,
+                                        route_options options) const {
+  port_->route(std::move(method), std::move(path), std::move(handler), options);
+}
+
 UNDERSTUDY_SEAM web::http_answer web::failure_response(const failure& why) {
   return error_answer(why);
 }

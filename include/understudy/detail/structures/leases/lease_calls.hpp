@@ -39,7 +39,7 @@ template <class T, class Begin> [[nodiscard]] auto as_deferred(executor on, Begi
     });
   };
   return deferred_call<expected<T>, decltype(adapted)>{
-      on ? std::make_shared<const executor>(std::move(on)) : nullptr, std::move(adapted)};
+      understudy::detail::shared_executor(std::move(on)), std::move(adapted)};
 }
 
 /// The part of an order that ends the application's wait with a `Result`.

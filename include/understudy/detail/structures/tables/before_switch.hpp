@@ -9,6 +9,7 @@
 #include <understudy/wire/versioned.hpp>
 
 #include <cstdint>
+#include <memory>
 #include <stdexcept>
 #include <string>
 
@@ -25,8 +26,12 @@ template <wire::codable T>
   try {
     if (wire::oldest_version_for(request) <= used)
       return false;
-    const auto reset = wire::detail::copy_as_of(used, request, older);
-    if (T whole{}; reset || !wire::detail::copy_as_of(any_fields, request, whole))
+    const auto copy = [&](std::uint32_t version, T& to) {
+      return wire::detail::copy_as_of(version, wire::detail::view_of(request),
+                                      wire::detail::value_reader{std::addressof(to)});
+    };
+    const auto reset = copy(used, older);
+    if (T whole{}; reset || !copy(any_fields, whole))
       return reset.has_value();
     throw std::logic_error{"the transaction cannot act as an old build: " + reset.error().detail
                            + ". Set an added field in a key only if `all.version() > "

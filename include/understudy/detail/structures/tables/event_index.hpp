@@ -57,10 +57,16 @@ public:
   template <class Archive> void save(Archive& archive) const {
     archive(limits, numbers_, horizon_, rows_, events_);
   }
-  template <class Archive> void load(Archive& archive) {
-    archive(limits, numbers_, horizon_, rows_, events_);
-    derive();
-  }
+  void save(wire::output_archive& to) const;
+  void load(wire::input_archive& from);
+
+  // Implicit versions would be inline, so each file would compile them for all containers.
+  event_index();
+  event_index(const event_index&);
+  event_index(event_index&&) noexcept;
+  event_index& operator=(const event_index&);
+  event_index& operator=(event_index&&) noexcept;
+  ~event_index();
 
   topic_limits limits;
   bool hides_erased = false; ///< version 2 is in use

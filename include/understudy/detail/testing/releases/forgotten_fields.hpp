@@ -50,8 +50,8 @@ private:
   template <class T> void search_requests() {
     for_each_request<T>([this]<class R>(const R& request, const request_place&) {
       this->search_value(request);
-      if constexpr (!std::is_void_v<structures::mail::reply_of<R>>)
-        this->search_value(typename R::reply{});
+      if constexpr (!std::is_void_v<structures::reply_of<T, R>>)
+        this->search_value(structures::reply_of<T, R>{});
     });
   }
 

@@ -77,8 +77,8 @@ template <class K> void add_kind_layouts(std::uint32_t version, release_lines& t
     if (version < since_of<R>)
       return;
     auto text = wire::detail::plain_name(typeid(R)) + " " + layout.describe(request);
-    if constexpr (!std::is_void_v<structures::mail::reply_of<R>>)
-      text += " -> " + layout.describe(typename R::reply{});
+    if constexpr (!std::is_void_v<structures::reply_of<K, R>>)
+      text += " -> " + layout.describe(structures::reply_of<K, R>{});
     to.push_back({kind_key(group, at.text(), K::kind_name), text});
   });
 }
@@ -122,13 +122,14 @@ template <class K> void add_kind_constants(release_lines& to) {
   };
   to.push_back({kind_key("sample", "initial state", K::kind_name),
                 to_hex(structures::mail::encode_state(K{}).data)});
-  add_positions({understudy::detail::list_kind<K>}, to);
+  add_positions(
+      {std::bind_front(understudy::detail::list_kind, understudy::detail::outline_of_kind<K>)}, to);
   add_choices(*description_of(K{}), "state", K::kind_name, to);
   for_each_request<K>([&]<class R>(const R& request, const request_place& at) {
     add_choices(*description_of(request), at.text(), K::kind_name, to);
-    if constexpr (!std::is_void_v<structures::mail::reply_of<R>>) {
+    if constexpr (!std::is_void_v<structures::reply_of<K, R>>) {
       const request_place reply{at.list == "query" ? "query reply" : "reply", at.number};
-      add_choices(*description_of(typename R::reply{}), reply.text(), K::kind_name, to);
+      add_choices(*description_of(structures::reply_of<K, R>{}), reply.text(), K::kind_name, to);
     }
   });
 }
@@ -153,7 +154,7 @@ void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
     add(wire::detail::plain_name(typeid(T)), structures::letter_to<K>("", sample).body.data);
   else if constexpr (query_of<T, K>)
     add("query " + wire::detail::plain_name(typeid(T)),
-        structures::detail::encode_kind_query<K>(sample));
+        structures::detail::encode_kind_query(structures::detail::query_for<K>(sample)));
 }
 
 template <class... Kinds, class... Samples>

@@ -13,10 +13,6 @@
 #include <string>
 #include <vector>
 
-namespace understudy::wire::detail {
-class layout_writer;
-} // namespace understudy::wire::detail
-
 namespace understudy::detail {
 
 struct recorded_layout {
@@ -65,14 +61,6 @@ struct layout_vote {
   friend bool operator==(const layout_vote&, const layout_vote&) = default;
 
   template <class Archive> void serialize(Archive& archive) { archive(who, digest); }
-};
-
-/// The types of a kind of named actors, as constant data.
-struct kind_outline {
-  void (*list)(wire::detail::layout_writer& to, std::uint32_t version) = nullptr;
-  std::uint32_t since = 1;
-  std::uint32_t version = 1; ///< without its marks, which only `list` shows
-  std::size_t messages = 0;
 };
 
 /// `mailboxes` keeps only a digest of each host's kind. So that digest has the number of messages,

@@ -20,6 +20,22 @@
 
 namespace understudy::structures::detail {
 
+UNDERSTUDY_SEAM event_index::event_index() = default;
+UNDERSTUDY_SEAM event_index::event_index(const event_index&) = default;
+UNDERSTUDY_SEAM event_index::event_index(event_index&&) noexcept = default;
+UNDERSTUDY_SEAM event_index& event_index::operator=(const event_index&) = default;
+UNDERSTUDY_SEAM event_index& event_index::operator=(event_index&&) noexcept = default;
+UNDERSTUDY_SEAM event_index::~event_index() = default;
+
+UNDERSTUDY_SEAM void event_index::save(wire::output_archive& to) const {
+  save<wire::output_archive>(to);
+}
+
+UNDERSTUDY_SEAM void event_index::load(wire::input_archive& from) {
+  from(limits, numbers_, horizon_, rows_, events_);
+  derive();
+}
+
 // -- stand-ins ------------------------------------------------------------------------------------
 
 inline constexpr std::string_view stand_in_mark{"\0erased ", 8};
