@@ -28,7 +28,7 @@ struct plain_room : caf::event_based_actor {
   using event_based_actor::event_based_actor;
 
   caf::behavior make_behavior() override {
-    return {[this](const join& what) {
+    return {[this](const ::join& what) {
               players.insert(what.player);
               return static_cast<int>(players.size());
             },

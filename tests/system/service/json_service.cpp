@@ -37,6 +37,24 @@ struct order {
   template <class Archive> void serialize(Archive& archive) { archive(paid); }
 };
 
+namespace older {
+/// The types of `order` in version 1.
+struct order {
+  static constexpr std::string_view kind_name = "order";
+  struct pay {
+    using reply = std::int64_t;
+    std::int64_t cents = 0;
+    std::string text;
+    template <class Archive> void serialize(Archive& archive) { archive(cents, text); }
+  };
+  struct stall {};
+  using messages = understudy::commands<pay, stall>;
+
+  std::int64_t paid = 0;
+  template <class Archive> void serialize(Archive& archive) { archive(paid); }
+};
+} // namespace older
+
 struct folder {
   std::map<std::string, std::optional<understudy::interval>> files;
   std::variant<int, std::pair<std::string, understudy::log_index>> owner;
@@ -92,7 +110,8 @@ int main(int argc, char** argv) {
   };
   const auto start = [&](understudy::service<shop>& here) {
     auto hosted = structures::kind<order>(serve, {.attempts = 1});
-    hosted.version = is_newer ? 2 : 1;
+    if (!is_newer)
+      hosted.types = &understudy::detail::outline_of_kind<older::order>;
     here.keep(
         structures::spawn_host(here.system(), here.node().member<orders>(), {hosted}).value());
     add_routes(here);

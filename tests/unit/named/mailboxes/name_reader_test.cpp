@@ -76,7 +76,8 @@ struct desk : structure_support::updated_office, mail::call_driver {
 
   /// With `known`, the caller waits for a minute.
   ticket read(const std::string& name, std::optional<std::size_t> known = {}, query how = {}) {
-    how.body = structures::detail::encode_kind_query<note>(note::length{});
+    how.body = structures::detail::encode_kind_query(
+        structures::detail::query_for<note>(note::length{}));
     const auto answer = [](const bytes* state) {
       ++evaluations;
       return understudy::detail::open_state<note>(state);
