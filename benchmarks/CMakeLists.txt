@@ -77,10 +77,12 @@ if(TARGET node)
     "UNDERSTUDY_NODECTL_PROGRAM=\"$<TARGET_FILE:nodectl>\"")
 endif()
 
-# The service that the script over_http/compare loads.
+# The services that the scripts in over_http/ load.
 if(TARGET understudy::compiled_service)
-  add_executable(counter_service EXCLUDE_FROM_ALL over_http/counter_service.cpp)
-  understudy_program(counter_service understudy_public_code)
-  target_link_libraries(counter_service PRIVATE understudy::compiled_service)
-  add_dependencies(all_benchmarks counter_service)
+  foreach(name IN ITEMS counter_service waiting_service)
+    add_executable(${name} EXCLUDE_FROM_ALL over_http/${name}.cpp)
+    understudy_program(${name} understudy_public_code)
+    target_link_libraries(${name} PRIVATE understudy::compiled_service)
+    add_dependencies(all_benchmarks ${name})
+  endforeach()
 endif()

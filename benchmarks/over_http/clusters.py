@@ -65,7 +65,8 @@ class Understudy(Cluster):
         subprocess.run([ROOT / "tools/setup", "--benchmarks"], check=True)
         subprocess.run([ROOT / "tools/build", "counter_service"], check=True)
 
-    def __init__(self, stack: ExitStack):
+    def __init__(self, stack: ExitStack,
+                 program: Path = ROOT / "build/release/benchmarks/counter_service"):
         super().__init__(stack)
         ports = free_ports(6)
         self.ports, links = ports[:3], [f"127.0.0.1:{port}" for port in ports[3:]]
@@ -73,7 +74,7 @@ class Understudy(Cluster):
             data = self.folder / f"n{number}"
             data.mkdir()
             self.nodes.append(self.start(
-                ROOT / "build/release/benchmarks/counter_service", "--name", data.name,
+                program, "--name", data.name,
                 "--expect", 3, "--seed", ",".join(links), "--listen", link,
                 "--http", f"127.0.0.1:{port}", "--data", data))
 

@@ -3,6 +3,7 @@
 
 #include "order.hpp"
 #include "shop.hpp"
+#include "voucher.hpp"
 
 namespace orders {
 
@@ -24,7 +25,7 @@ phase order::handle(const pay& what, const self& me) {
 void order::handle(collect, const self& me, const bank& charge) {
   if (status != phase::paying)
     return;
-  if (const auto is_charged = charge({card, goods.count * 250LL, key}))
+  if (const auto is_charged = charge({card, price(), key}))
     enter(*is_charged ? phase::paid : phase::reserved, me);
   else if (me.age() < 10min)
     me.retry_later(1s);
@@ -34,6 +35,17 @@ void order::handle(collect, const self& me, const bank& charge) {
 
 phase order::handle(cancel, const self& me) {
   return status == phase::reserved ? enter(phase::canceled, me) : status;
+}
+
+/// A wrong code cancels the order, so that nobody can try many. That commits with the error.
+understudy::task<phase> order::handle(const redeem& what, const self& me) {
+  if (status != phase::reserved)
+    co_return status;
+  if (co_await me.async_request<voucher>(what.voucher, voucher::spend{price()}))
+    co_return enter(phase::paid, me);
+  enter(phase::canceled, me);
+  co_return me.decline("the voucher does not cover the price", "no_cover",
+                       understudy::refusal_status::payment_required);
 }
 
 /// The timer, the mail and the returned stock commit together with the status.

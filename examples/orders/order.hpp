@@ -24,8 +24,11 @@ struct order {
   };
   struct cancel {};
   struct collect {}; ///< makes the order call the bank
+  struct redeem {
+    std::string voucher = {};
+  };
   struct get_status {};
-  using messages = understudy::commands<open, pay, cancel, collect>;
+  using messages = understudy::commands<open, pay, cancel, collect, redeem>;
   using blocking = understudy::commands<collect>;
   using queries = understudy::queries<get_status>;
 
@@ -36,11 +39,13 @@ struct order {
 
   /// `reserved` after `paying`: the bank has declined the card.
   [[nodiscard]] phase query(get_status) const { return status; }
+  [[nodiscard]] std::int64_t price() const { return goods.count * 250LL; }
 
   void handle(const open& what, const self& me);
   phase handle(const pay& what, const self& me);
   void handle(collect, const self& me, const bank& charge);
   phase handle(cancel, const self& me);
+  understudy::task<phase> handle(const redeem& what, const self& me);
   phase enter(phase next, const self& me);
 };
 

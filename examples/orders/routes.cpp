@@ -8,7 +8,7 @@ namespace orders {
 namespace web = understudy::web;
 
 std::vector<std::string> offers() {
-  return {"place", "stock.get", "order/pay", "order/cancel", "order/get_status"};
+  return {"place", "stock.get", "order/pay", "order/redeem", "order/cancel", "order/get_status"};
 }
 
 template <class T> web::http_answer as_json(const understudy::expected<T>& got) {

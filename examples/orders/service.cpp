@@ -5,6 +5,9 @@
 //   curl 127.0.0.1:8080/call/place --json '{"id": "42", "article": "tea", "count": 2}'
 //   curl 127.0.0.1:8080/actors/order/42/pay --json '{"card": "ann"}' -H 'Idempotency-Key: 1'
 //   nodectl --admin 127.0.0.1:9001 send order 42 get_status --follow
+// To pay with a voucher, issue it and call `redeem` in place of `pay`:
+//   nodectl --admin 127.0.0.1:9001 send voucher X7 issue cents=500
+//   curl 127.0.0.1:8080/actors/order/42/redeem --json '{"voucher": "X7"}'
 // With its key, a retry of `pay` never tries a declined card again. parts.hpp lists the other
 // files.
 

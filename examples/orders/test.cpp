@@ -7,6 +7,7 @@
 
 #include "order.hpp"
 #include "shop.hpp"
+#include "voucher.hpp"
 
 #include <functional>
 #include <iostream>
@@ -49,7 +50,7 @@ struct scene {
   understudy::testing::actor_bench<shop> bench{{.runs_twice = true}};
 
   scene() {
-    must(bench.host<order>({}, orders::bank{std::ref(bank)}));
+    must(bench.host<order, voucher>({}, orders::bank{std::ref(bank)}));
     must(bench.submit(understudy::to_member<stock>(counters::add{"tea", 10})));
     must(bench.submit(shop::place{.id = "42", .article = "tea", .count = 2}));
   }
@@ -75,7 +76,7 @@ struct scene {
 };
 
 void stored_data_stays_readable(const std::string& directory) {
-  const auto checked = understudy::testing::check_compatibility<shop, order>(
+  const auto checked = understudy::testing::check_compatibility<shop, order, voucher>(
       directory, order{.goods = {.article = "tea", .count = 2}, .status = phase::paid, .key = "7"});
   expect(!must(checked).wrote, "commit the new lines in " + directory);
 }
@@ -100,6 +101,17 @@ void an_unpaid_order_returns_its_stock() {
   in.expect_next_day(phase::canceled, 0);
 }
 
+void a_voucher_pays_for_thirty_days(phase status, understudy::interval outage) {
+  scene in;
+  must(in.bench.request<voucher>("X7", voucher::issue{600}));
+  must(in.bench.outage(outage));
+  const auto got = in.bench.request<order>("42", order::redeem{"X7"});
+  expect(status == phase::paid ? must(got) == status : got.error().application_code == "no_cover",
+         "only an expired voucher is declined");
+  expect(must(in.bench.state<voucher>("X7")).cents == (got ? 100 : 0), "a voucher pays once");
+  in.expect_next_day(status, 0);
+}
+
 void an_outage_of_the_bank_ends_in(phase status, understudy::interval outage) {
   scene in;
   in.bank.loses_replies = true;
@@ -119,6 +131,8 @@ int main(int argc, char** argv) try {
   stored_data_stays_readable(argv[1]);
   an_order_is_charged_once();
   an_unpaid_order_returns_its_stock();
+  a_voucher_pays_for_thirty_days(phase::paid, 30 * 24h);
+  a_voucher_pays_for_thirty_days(phase::canceled, 31 * 24h);
   an_outage_of_the_bank_ends_in(phase::paid, 30s);
   an_outage_of_the_bank_ends_in(phase::in_doubt, 1h);
 } catch (const std::exception& failed) {

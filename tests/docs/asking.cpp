@@ -4,6 +4,8 @@
 #include <understudy/actors.hpp>
 
 #include <algorithm>
+#include <chrono>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -33,10 +35,10 @@ struct transfer {
     int cents = 0;
   };
   using messages = understudy::commands<start>;
-  using blocking = understudy::commands<start>;
 
-  void handle(const start& what, const structures::named<transfer>& me) {
-    if (const auto taken = me.request<account>(what.from, account::withdraw{what.cents}); !taken)
+  understudy::task<> handle(const start& what, const structures::named<transfer>& me) {
+    const account::withdraw amount{what.cents};
+    if (const auto taken = co_await me.async_request<account>(what.from, amount); !taken)
       understudy::refuse(taken.error().public_text);
     me.send<account>(what.to, account::deposit{what.cents});
   }
@@ -45,7 +47,8 @@ struct transfer {
 struct shelf {
   static constexpr std::string_view kind_name = "shelf";
   struct take {};
-  using messages = understudy::commands<take>;
+  struct put_back {};
+  using messages = understudy::commands<take, put_back>;
 };
 
 struct order {
@@ -55,15 +58,48 @@ struct order {
     int cents = 0;
   };
   using messages = understudy::commands<buy>;
-  using blocking = understudy::commands<buy>;
 
-  bool handle(const buy& what, const structures::named<order>& me) {
-    if (!me.request<account>(what.buyer, account::withdraw{what.cents}))
-      return false;
-    if (me.request<shelf>(what.article, shelf::take{}))
-      return true;
-    me.send<account>(what.buyer, account::deposit{what.cents});
-    return false;
+  understudy::task<int> handle(const buy& what, const structures::named<order>& me) {
+    const auto paying = me.async_request<account>(what.buyer, account::withdraw{what.cents});
+    const auto taking = me.async_request<shelf>(what.article, shelf::take{});
+    const auto paid = co_await paying;
+    const auto taken = co_await taking;
+    if (paid && taken)
+      co_return ++articles;
+    if (paid)
+      me.send<account>(what.buyer, account::deposit{what.cents});
+    if (taken)
+      me.send<shelf>(what.article, shelf::put_back{});
+    co_return me.decline("the purchase has failed", paid ? "sold_out" : "no_cover");
+  }
+
+  int articles = 0;
+};
+
+struct mail_client {
+  std::function<void(std::string key, std::string text, std::function<void(bool)> then)> send;
+};
+
+struct store {
+  static constexpr std::string_view kind_name = "store";
+  struct open_doors {};
+  struct announce {
+    std::string text;
+  };
+  using messages = understudy::commands<open_doors, announce>;
+
+  void handle(open_doors, const structures::named<store>& me) {
+    using namespace std::chrono;
+    const auto local = zoned_time{"Europe/Berlin", me.now()}.get_local_time();
+    const zoned_time next{"Europe/Berlin", floor<days>(local - 9h) + days{1} + 9h};
+    me.set_timer("morning", open_doors{}, next.get_sys_time());
+  }
+
+  understudy::task<bool> handle(const announce& what, const structures::named<store>& me,
+                                mail_client& mailer) {
+    const auto is_sent = co_await me.async_call<bool>(
+        [&](const auto& done) { mailer.send(me.message_key(), what.text, done); });
+    co_return is_sent;
   }
 };
 

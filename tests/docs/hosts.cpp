@@ -55,13 +55,11 @@ UNDERSTUDY_MESSAGES_OF(hosts_page_messages, hosts_page::invoice, hosts_page::cha
 
 namespace hosts_page {
 
-caf::result<bool> pay(caf::event_based_actor* self, const structures::named<invoice>& me,
-                      const caf::actor& bank, const invoice::pay& what) {
-  auto paid = self->make_response_promise<bool>();
-  self->request(bank, 10s, charge{.key = me.message_key(), .cents = what.cents})
-      .then([=](bool done) mutable { paid.deliver(me.state().is_paid = done); },
-            [=](const caf::error&) mutable { paid.deliver(me.retry_later(5s)); });
-  return paid;
+understudy::task<bool> pay(structures::named<invoice> me, caf::actor bank, int cents) {
+  const auto paid = co_await me.async_ask<bool>(bank, 10s, charge{me.message_key(), cents});
+  if (!paid)
+    co_return me.retry_later(5s);
+  co_return me.state().is_paid = *paid;
 }
 
 void start(understudy::service<structures::mailboxes>& here, bank_client& bank) {

@@ -92,6 +92,8 @@ understudy_program(handlers_service understudy_public_code)
 target_link_libraries(handlers_service PRIVATE understudy::compiled_service)
 understudy_test(service.handlers
   "${tests}/system/service/handlers" $<TARGET_FILE:handlers_service> ${nodectl})
+understudy_test(service.sales
+  "${tests}/system/service/sales" $<TARGET_FILE:handlers_service> ${nodectl})
 
 add_executable(overload_service "${tests}/system/service/overload_service.cpp")
 understudy_program(overload_service understudy_public_code)

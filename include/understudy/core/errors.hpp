@@ -27,8 +27,8 @@ namespace understudy {
 /// The reason why a call failed. The numbers are part of the wire format and are never reused.
 enum class errc : std::uint8_t {
   none = 0,
-  // This attempt was certainly not applied, unless `is_reply_lost`. With `session_unknown`,
-  // `already_answered` and `sequence_reused`, an earlier attempt may have been.
+  // This attempt was certainly not applied, unless `is_reply_lost` or `declined`. With
+  // `session_unknown`, `already_answered` and `sequence_reused`, an earlier attempt may have been.
   invalid_option = 1,       ///< options are invalid or in conflict; the text names them
   cluster_exists = 2,       ///< a cluster's only member met another cluster of its service
   another_founder = 3,      ///< another node was started with `found` set, and goes first
@@ -74,13 +74,14 @@ enum class errc : std::uint8_t {
   history_lost = 42, ///< the node no longer has the changes that a watcher needs
   out_of_order = 43, ///< an earlier command is missing at the leader; callers never receive this
   reply_purged = 44, ///< applied, but `nodectl purge` has deleted the reply
+  declined = 45,     ///< applied, and its handler has ended with `named::decline`
   // The request may have been applied.
   outcome_unknown = 64, ///< the deadline passed, or the node stopped, with the request in flight
 };
 
 namespace detail {
 
-inline constexpr std::array<std::pair<errc, std::string_view>, 46> errc_names{{
+inline constexpr std::array<std::pair<errc, std::string_view>, 47> errc_names{{
     {errc::none, "none"},
     {errc::invalid_option, "invalid_option"},
     {errc::cluster_exists, "cluster_exists"},
@@ -126,6 +127,7 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 46> errc_names{{
     {errc::history_lost, "history_lost"},
     {errc::out_of_order, "out_of_order"},
     {errc::reply_purged, "reply_purged"},
+    {errc::declined, "declined"},
     {errc::outcome_unknown, "outcome_unknown"},
 }};
 
@@ -154,13 +156,25 @@ inline constexpr std::array<std::pair<errc, std::string_view>, 46> errc_names{{
 /// doubt.
 [[nodiscard]] constexpr bool had_no_effect(errc code) {
   return code != errc::none && code != errc::outcome_unknown && !is_reply_lost(code)
-         && code != errc::session_unknown && code != errc::already_answered
-         && code != errc::sequence_reused;
+         && code != errc::declined && code != errc::session_unknown
+         && code != errc::already_answered && code != errc::sequence_reused;
 }
 
 inline std::ostream& operator<<(std::ostream& out, errc code) {
   return out << to_string(code);
 }
+
+/// The HTTP status with which a caller gets the result of `refuse` or of `named::decline`.
+enum class refusal_status : std::uint16_t {
+  usual = 0, ///< 409
+  bad_request = 400,
+  payment_required = 402,
+  forbidden = 403,
+  not_found = 404,
+  conflict = 409,
+  gone = 410,
+  unprocessable = 422,
+};
 
 /// An error code with the details that a caller needs to act on it.
 struct failure {
@@ -171,6 +185,7 @@ struct failure {
   std::string public_text = {};      ///< the text that any caller may read. Empty: all is private
   understudy::detail::cause cause = {}; ///< internal
   std::uint32_t version = 0;            ///< internal: belongs to some causes
+  refusal_status status = {};           ///< that the application has chosen
 
   /// Compares the fields that a program reads, so a test can write its expected error briefly.
   friend bool operator==(const failure& a, const failure& b) {

@@ -13,6 +13,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/log/calendar_report.hpp>
 #include <understudy/detail/base/core/members/member_silent.hpp>
 #include <understudy/detail/base/core/versions/structure_numbers.hpp>
 
@@ -98,6 +99,7 @@ struct machine_kind {
   /// The numbers of the members that have the same type as another member.
   std::vector<std::uint16_t> twin_members = {};
   detail::silence_encoder encode_silence = nullptr;
+  detail::calendar_encoder encode_calendar = nullptr;
 };
 
 /// The commands that one command has applied, in their order, each as if it had come by itself.

@@ -109,10 +109,11 @@ struct append_reply {
   bool busy = false;     ///< the sender is loading because it reads or writes a snapshot
   interval sync_time{0}; ///< of a slow disk. A sender that is loading leaves it out
   log_space space = log_space::ample; ///< a sender that is loading or slow leaves it out
+  interval calendar{0}; ///< the sender's wall clock as the time since 1970; 0: it is not needed
 
   void fields(auto visit) {
     visit(term, accepted, match, hint, stream, attempt, read_round, unfit);
-    detail::added_in_protocol<13>(visit, loading, busy, sync_time, space);
+    detail::added_in_protocol<13>(visit, loading, busy, sync_time, space, calendar);
   }
 };
 

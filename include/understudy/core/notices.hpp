@@ -195,6 +195,12 @@ struct peer_progress {
   state_verdict verdict = {}; ///< only the monitor knows and sets it
 };
 
+/// A voter whose wall clock differs from the time that a majority has reached.
+struct wrong_clock {
+  member_id of = {};
+  interval ahead{0}; ///< negative: it is behind
+};
+
 /// The state of a node during a common founding, before a leader has written to its log.
 struct founding_view {
   bool possible = false; ///< no leader has written to the log
@@ -250,6 +256,7 @@ struct core_view {
   log_time led_after = {};    ///< leading: the stamp of the last entry of the earlier terms
   state_verdict verdict = {};
   bool has_large_state = false; ///< a digest of the state would pause the replica for long
+  std::vector<wrong_clock> wrong_clocks = {}; ///< leading
 };
 
 // -- listener puller <-> raft core ---------------------------------------------------------------

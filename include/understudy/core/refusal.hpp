@@ -61,9 +61,12 @@ private:
 /// Ends `apply` without a reply. The reason must be the same on every node, and is public.
 ///
 /// The caller receives `code` as `failure::application_code`. It has up to 64 printable ASCII
-/// characters, and `_` replaces any other character, a space or a `]`.
-[[noreturn]] inline void refuse(const std::string& reason, std::string_view code = {}) {
-  throw refusal{failure{errc::rejected, reason, {}, detail::plain_code(code), reason}};
+/// characters, and `_` replaces any other character, a space or a `]`. A caller on
+/// HTTP gets `status`, once the cluster uses protocol version 13.
+[[noreturn]] inline void refuse(const std::string& reason, std::string_view code = {},
+                                refusal_status status = {}) {
+  throw refusal{
+      failure{errc::rejected, reason, {}, detail::plain_code(code), reason, {}, 0, status}};
 }
 
 } // namespace understudy

@@ -8,7 +8,8 @@
 /// clock of this process or of the simulator, and has no meaning on another node.
 ///
 /// The leader stamps a `log_time` on each entry, so every node reads the same value. Only this time
-/// may affect replicated state, such as session expiry (C9). No component reads a wall clock.
+/// may affect replicated state, such as session expiry (C9). A `calendar_time` reaches a
+/// state machine only through the log: see raft_core/calendar_keeper.hpp.
 
 #include <algorithm>
 #include <chrono>
@@ -24,6 +25,9 @@ using instant = std::chrono::steady_clock::time_point;
 
 /// A length of time.
 using interval = std::chrono::nanoseconds;
+
+/// A date with a time of day, as `std::chrono::system_clock` shows it.
+using calendar_time = std::chrono::sys_time<interval>;
 
 namespace detail {
 
@@ -61,6 +65,30 @@ public:
 
 private:
   interval value_{0};
+};
+
+/// A parameter that takes either a duration, or a `std::chrono::sys_time` in any unit.
+class delay_or_date {
+public:
+  constexpr delay_or_date() = default;
+
+  template <class T>
+    requires std::convertible_to<const T&, any_interval>
+  constexpr delay_or_date(const T& length) : delay_{any_interval{length}} {}
+
+  /// A date before 1970 has passed too, and one after 2170 counts as that year.
+  template <class Unit>
+  constexpr delay_or_date(std::chrono::sys_time<Unit> date)
+      : date_{std::max(any_interval{date.time_since_epoch()}.nearest(), interval{1})} {}
+
+  [[nodiscard]] constexpr interval delay() const { return delay_; }
+
+  /// Returns the time from 1970 to the date, or 0 for a delay.
+  [[nodiscard]] constexpr interval date() const { return date_; }
+
+private:
+  interval delay_{0};
+  interval date_{0};
 };
 
 /// Returns the end of a caller's timeout, which is at most a century away.

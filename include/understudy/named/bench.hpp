@@ -40,11 +40,13 @@ public:
 
   virtual caf::actor_system& system() = 0;
   [[nodiscard]] virtual log_time now() const = 0;
+  [[nodiscard]] virtual calendar_time date() const = 0;
   [[nodiscard]] virtual const std::vector<std::string>& warnings() const = 0;
   virtual expected<void> host(std::vector<hosted_kind> kinds, const host_options& options) = 0;
   virtual expected<void> begin_update(std::uint32_t machine_version) = 0;
   virtual expected<void> finish_update() = 0;
   virtual expected<void> advance(interval length) = 0;
+  virtual expected<void> outage(interval length) = 0;
   virtual expected<reply> call(member_route to, expected<request_body> what) = 0;
   virtual expected<bytes> send(expected<mail::letter> what, bool wants_answer, idempotency_key key)
       = 0;
@@ -125,10 +127,17 @@ public:
 
   // -- time ---------------------------------------------------------------------------------------
 
-  /// Moves log time and the clock of CAF. Each timer, pause and timeout ends at its exact time.
+  /// Moves log time, the calendar and the clock of CAF. Each timer, pause and timeout ends at its
+  /// exact time.
   expected<void> advance(any_interval length) { return bench_->advance(length); }
 
   [[nodiscard]] log_time now() const { return bench_->now(); }
+
+  /// Returns the virtual calendar time, which begins at `bench_options::date`.
+  [[nodiscard]] calendar_time date() const { return bench_->date(); }
+
+  /// Moves only the calendar, as a time without a leader does. Dates pass, and delays pause.
+  expected<void> outage(any_interval length) { return bench_->outage(length); }
 
   // -- names --------------------------------------------------------------------------------------
 
@@ -144,9 +153,9 @@ public:
   /// Succeeds if the message is accepted. It has no caller, and its handler may still be waiting.
   template <structures::actor_kind K, class Message>
   [[nodiscard]] expected<void> send(std::string_view name, const Message& what,
-                                    any_interval delay = {}, structures::idempotency_key key = {}) {
+                                    delay_or_date when = {}, structures::idempotency_key key = {}) {
     return structures::detail::read_answer<void>(bench_->send(
-        structures::detail::try_letter(name, structures::detail::message_for<K>(what), delay, key),
+        structures::detail::try_letter(name, structures::detail::message_for<K>(what), when, key),
         false, key));
   }
 

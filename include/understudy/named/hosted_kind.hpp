@@ -46,7 +46,7 @@ struct kind_options {
   std::size_t threads_max = 256;
   /// A name begins its next message before the last result has committed. If that result fails, the
   /// later messages run again. So set it only if the handlers have no effect outside the cluster.
-  /// Blocking handlers still wait, and so do those that can return a promise.
+  /// Tasks and blocking handlers still wait, and so do those that can return a promise.
   bool runs_ahead = false;
 };
 

@@ -82,19 +82,19 @@ public:
                                detail::read_answer<reply_of<K, M>>);
   }
 
-  /// Succeeds once the message is accepted. It enters its mailbox after `delay`, or now if that is
-  /// negative. A later `request` with the same message and key fetches the reply.
+  /// Succeeds once the message is accepted. It enters its mailbox after a delay or at a date, or
+  /// now if that has passed. A later `request` with the same message and key fetches the reply.
   template <actor_kind K, class M>
   [[nodiscard]] std::future<expected<void>> send(std::string_view name, const M& what,
-                                                 any_interval delay = {},
+                                                 delay_or_date when = {},
                                                  idempotency_key key = {}) const {
-    return detail::future_of(sending<K>(name, what, delay, false, key), detail::read_answer<void>);
+    return detail::future_of(sending<K>(name, what, when, false, key), detail::read_answer<void>);
   }
 
   template <actor_kind K, class M>
-  auto async_send(executor on, std::string_view name, const M& what, any_interval delay = {},
+  auto async_send(executor on, std::string_view name, const M& what, delay_or_date when = {},
                   idempotency_key key = {}) const {
-    return detail::deferred_of(std::move(on), sending<K>(name, what, delay, false, key),
+    return detail::deferred_of(std::move(on), sending<K>(name, what, when, false, key),
                                detail::read_answer<void>);
   }
 
@@ -145,10 +145,10 @@ public:
 
 private:
   template <class K, class M>
-  [[nodiscard]] detail::name_call sending(std::string_view name, const M& what, interval delay,
+  [[nodiscard]] detail::name_call sending(std::string_view name, const M& what, delay_or_date when,
                                           bool wants_answer, idempotency_key key) const {
     return detail::message_call(sender_, timeout_, name, detail::message_for<K>(what),
-                                understudy::detail::outline_of_kind<K>, {delay, wants_answer, key});
+                                understudy::detail::outline_of_kind<K>, {when, wants_answer, key});
   }
 
   template <class K, class Q>

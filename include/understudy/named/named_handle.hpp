@@ -6,6 +6,7 @@
 /// CAF.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/core/task.hpp>
 #include <understudy/detail/named/actors/handler_context.hpp>
 #include <understudy/detail/named/actors/read_answer.hpp>
 #include <understudy/detail/named/mailboxes/submission.hpp>
@@ -62,8 +63,8 @@ template <class M, class Q> expected<bytes> encode_member_query(const void* what
 
 /// A named actor's view of itself. Copy it into the handlers. Only `is_held` is thread-safe.
 ///
-/// A message is open until its handler returns a reply or fulfills its promise. The state, the
-/// reply, the timers and all calls of `send`, `submit` and `erase` then commit together. An error
+/// A message is open until its handler has given its reply. The state, the
+/// reply, the timers and all calls of `send`, `submit` and `erase` then commit together. A refusal
 /// discards them. A negative delay counts as 0, and a longer one than `duration_max` as that.
 ///
 /// `K` is an `actor_kind`, but may still be incomplete where it declares its handlers.
@@ -82,50 +83,86 @@ public:
   /// fate, and the host warns of it.
   [[nodiscard]] K& state() const { return *static_cast<K*>(own_->state()); }
 
-  /// Sends a message after `delay`, also to this name. If its handler refuses it, it is set aside.
-  /// An empty name refuses the open message. Without an open message, the call ends the actor.
+  /// Sends a message after a delay or at a date, also to this name. If its handler refuses it, it
+  /// is set aside. An empty name refuses the open message. Without an open message, the call ends
+  /// the actor.
   template <actor_kind To = K, class M>
-  void send(std::string_view to, const M& what, any_interval delay = {}) const {
+  void send(std::string_view to, const M& what, delay_or_date when = {}) const {
     assert_receiver<To, M>();
-    own_->send(to, detail::message_for<To>(what), delay);
+    own_->send(to, detail::message_for<To>(what), when);
   }
 
-  /// Waits for the reply of another name. Only a blocking handler can wait. It makes up to 1,000
-  /// requests.
+  // -- calls of a handler that returns a `task` ---------------------------------------------------
+
+  /// Sends a request to another name now, and lets the handler `co_await` its reply. A handler
+  /// makes up to 1,000 requests. Its message ends only when all of them have their replies.
   ///
-  /// A further attempt gets the same replies, refusals and results of `query`, up to the last
-  /// request with an effect. The message is set aside if its handler skips such a request, or
-  /// refuses after it. An error means no effect, or else the result of this attempt is discarded.
+  /// A further attempt gets the same replies, errors and results of queries, up to the last request
+  /// with an effect. The message is set aside if its handler skips such a request, or refuses after
+  /// it. The error `declined` has had an effect. Any other error has had none, or else the result
+  /// of this attempt is discarded.
+  template <actor_kind To = K, class M>
+  pending<expected<reply_of<To, M>>> async_request(std::string_view to, const M& what,
+                                                   const request_options& how = {}) const {
+    return begin_request<To>(to, what, how, false);
+  }
+
+  /// Runs a query on the committed state of a name.
+  template <actor_kind Of = K, query_of<Of> Q>
+  pending<expected<reply_of<Of, Q>>> async_query(std::string_view of, const Q& what,
+                                                 const read_options& how = {}) const {
+    return begin_query<Of>(of, what, how, false);
+  }
+
+  /// Queries a member of the host's combined machine. The reply does not reflect the commands that
+  /// this handler has submitted.
+  template <class Tag, query_of<typename Tag::machine> Q>
+  pending<expected<typename Q::reply>> async_query(const Q& what,
+                                                   const read_options& how = {}) const {
+    return begin_query<Tag>(what, how, false);
+  }
+
+  /// Calls `begin(done)` now, for a client library with callbacks. `done` is a `completion<T>`. If
+  /// its last copy ends without a call, the `co_await` throws.
+  ///
+  /// Each attempt makes the call again, so pass `message_key()` to the other service. The callback
+  /// can outlive the handler, so it must use neither the state nor a local variable.
+  template <class T = void, std::invocable<completion<T>> Begin>
+  pending<T> async_call(Begin&& begin) const {
+    auto made = std::make_shared<detail::open_call>();
+    if (auto take = own_->callback(made))
+      std::forward<Begin>(begin)(completion<T>{std::move(take)});
+    return {std::move(made), completion<T>::read};
+  }
+
+  /// Sends a request to an actor of CAF, again in each attempt. An error of CAF, such as that after
+  /// `limit`, is `outcome_unknown`. named.hpp defines it.
+  template <class Reply = void, class Handle, class... Ts>
+  pending<expected<Reply>> async_ask(const Handle& to, any_interval limit, Ts&&... what) const;
+
+  // -- calls of a blocking handler ----------------------------------------------------------------
+
+  /// Waits for the result of `async_request`.
   template <actor_kind To = K, class M>
   [[nodiscard]] expected<reply_of<To, M>> request(std::string_view to, const M& what,
                                                   const request_options& how = {}) const {
-    assert_receiver<To, M>();
-    const auto body = waiting().request(to, detail::message_for<To>(what),
-                                        understudy::detail::outline_of_kind<To>, how);
-    auto got = detail::read_answer<reply_of<To, M>>(body);
-    if (body && !got)
-      own_->reject_reply(got.error());
-    return got;
+    return begin_request<To>(to, what, how, may_wait()).await_resume();
   }
 
-  /// Runs a query on the committed state of a name. Only a blocking handler can wait for that.
+  /// Waits for the result of `async_query`.
   template <actor_kind Of = K, query_of<Of> Q>
   [[nodiscard]] expected<reply_of<Of, Q>> query(std::string_view of, const Q& what,
                                                 const read_options& how = {}) const {
-    return detail::read_reply<reply_of<Of, Q>>(
-        waiting().query(of, detail::query_for<Of>(what), understudy::detail::outline_of_kind<Of>,
-                        understudy::detail::open_state<Of>, how));
+    return begin_query<Of>(of, what, how, may_wait()).await_resume();
   }
 
-  /// Queries a member of the host's combined machine in a blocking handler. The reply does not
-  /// reflect the commands that this handler has submitted.
   template <class Tag, query_of<typename Tag::machine> Q>
   [[nodiscard]] expected<typename Q::reply> query(const Q& what,
                                                   const read_options& how = {}) const {
-    return detail::read_reply<typename Q::reply>(waiting().query(
-        Tag::number,
-        {wire::detail::view_of(what), detail::encode_member_query<typename Tag::machine, Q>}, how));
+    return begin_query<Tag>(what, how, may_wait()).await_resume();
   }
+
+  // -- effects ------------------------------------------------------------------------------------
 
   /// Applies a command in the entry that stores the result of the open message. `To` is the
   /// combined machine of the host, or the tag of a member. A result of `to_member` needs no `To`.
@@ -141,10 +178,13 @@ public:
                  detail::has_condition<Command>() && !how.may_be_unmet);
   }
 
-  /// Sends this name a message after `delay`, and cancels its earlier timer with this key. A key
-  /// has 1 to 256 bytes.
-  template <class M> void set_timer(std::string_view key, const M& what, any_interval delay) const {
-    own_->set_timer(key, detail::message_for<K>(what), delay);
+  /// Sends this name a message after a delay or at a date, and cancels its earlier timer with this
+  /// key. A key has 1 to 256 bytes.
+  ///
+  /// A delay pauses while the cluster has no leader. A date is due once the clocks of a majority of
+  /// the voters have reached it, and at most a second earlier.
+  template <class M> void set_timer(std::string_view key, const M& what, delay_or_date when) const {
+    own_->set_timer(key, detail::message_for<K>(what), when);
   }
 
   /// Works like `set_timer`, but sends the message after `first`, and then in each `period` of log
@@ -176,15 +216,34 @@ public:
   /// The handler must still end the message. For that, it can return the result in place of any
   /// reply, or deliver it to its promise. A conversion to a plain type ends the handler as `refuse`
   /// does.
-  // NOLINTNEXTLINE(readability-const-return-type,modernize-use-nodiscard): see `deferred_reply`
   const understudy::detail::deferred_reply retry_later(any_interval pause) const {
     own_->retry_later(pause);
     return {};
   }
 
-  /// Returns a token that stops when the result of the running blocking handler is discarded: after
-  /// `handle_limit` or `stop_limit`, or with the lease. In any other handler it never stops.
+  /// Ends the open message with an error that commits like a reply, with the state, the timers and
+  /// the messages. The caller gets `declined`. The arguments are those of `refuse`.
+  ///
+  /// The handler returns the result as that of `retry_later`. One without a reply returns after the
+  /// call. Until the cluster uses protocol version 13, the message waits.
+  const understudy::detail::deferred_reply
+  decline(std::string_view text, std::string_view code = {}, refusal_status status = {}) const {
+    own_->decline(text, code, status);
+    return {};
+  }
+
+  // -- the open message ---------------------------------------------------------------------------
+
+  /// Returns a token that stops when the result of a running task or blocking handler is discarded:
+  /// after `handle_limit` or `stop_limit`, or with the lease. In any other handler it never stops.
   [[nodiscard]] std::stop_token stop_token() const { return own_->stop_token(); }
+
+  /// Returns the calendar time at which the open message was accepted or became due. All attempts
+  /// get the same time. It follows the clocks of a majority of the voters, even if they go back.
+  ///
+  /// The time is unknown for a moment after an election, and until the cluster uses protocol
+  /// version 13. The call then ends the handler as `refuse` does, and the message runs again later.
+  [[nodiscard]] calendar_time now() const { return own_->now(); }
 
   /// Returns the time that the open message had spent in its mailbox when this actor got it.
   [[nodiscard]] interval age() const { return own_->age(); }
@@ -232,11 +291,38 @@ private:
                   "message once in the `messages` of the handler's own kind");
   }
 
-  [[nodiscard]] detail::handler_context& waiting() const {
+  [[nodiscard]] static bool may_wait() {
     static_assert(!detail::never_blocks<K, named>,
-                  "me.request and me.query wait for a reply: list the handler's message in the "
-                  "kind, as in `using blocking = understudy::commands<pay>;`");
-    return *own_;
+                  "me.request and me.query wait for a reply: return an understudy::task and "
+                  "co_await me.async_request, or list the handler's message in the kind, as in "
+                  "`using blocking = understudy::commands<pay>;`");
+    return true;
+  }
+
+  template <class To, class M, class Reply = reply_of<To, M>>
+  pending<expected<Reply>> begin_request(std::string_view to, const M& what,
+                                         const request_options& how, bool waits) const {
+    assert_receiver<To, M>();
+    return {own_->request(to, detail::message_for<To>(what),
+                          understudy::detail::outline_of_kind<To>, how, waits),
+            detail::read_call<Reply, detail::read_answer<Reply>>};
+  }
+
+  template <class Of, class Q, class Reply = reply_of<Of, Q>>
+  pending<expected<Reply>> begin_query(std::string_view of, const Q& what, const read_options& how,
+                                       bool waits) const {
+    return {own_->query(of, detail::query_for<Of>(what), understudy::detail::outline_of_kind<Of>,
+                        understudy::detail::open_state<Of>, how, waits),
+            detail::read_call<Reply, detail::read_reply<Reply>>};
+  }
+
+  template <class Tag, class Q, class Reply = Q::reply>
+  pending<expected<Reply>> begin_query(const Q& what, const read_options& how, bool waits) const {
+    return {own_->query(Tag::number,
+                        {wire::detail::view_of(what),
+                         detail::encode_member_query<typename Tag::machine, Q>},
+                        how, waits),
+            detail::read_call<Reply, detail::read_reply<Reply>>};
   }
 
   std::shared_ptr<detail::handler_context> own_;

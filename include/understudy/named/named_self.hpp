@@ -35,13 +35,13 @@ template <class T> inline constexpr bool holds_caf_error<caf::expected<T>> = tru
 template <class T>
   requires holds_caf_error<T>
 struct deferral_in<T> {
-  static T make() { return as_caf_error({errc::rejected, deferred_reply::text}); }
+  static T make() { return as_caf_error(deferred_reply::error()); }
 };
 
 } // namespace understudy::detail
 
 #if UNDERSTUDY_CAF_1
-/// Lets a promise take the result of `retry_later`.
+/// Lets a promise take the result of `retry_later` or `decline`.
 template <> struct caf::detail::implicit_conversions<understudy::detail::deferred_reply> {
   using type = caf::error;
 };
@@ -128,10 +128,42 @@ template <class M, class Reply, class Handler>
   };
 }
 
+/// Its frame keeps the handler and the message.
+template <class Reply, class M, class Handler>
+task<> run_to_message(std::shared_ptr<Handler> handler, M what, serving_state* own,
+                      std::shared_ptr<caf::message> result) {
+  auto running = (*handler)(what);
+  using given = decltype(running)::value_type;
+  if constexpr (std::is_void_v<given>) {
+    co_await running;
+    *result = content_of<Reply>(caf::unit);
+  } else if constexpr (may_narrow<Reply, given>) {
+    *result = content_of<Reply>(narrow_reply<Reply>(co_await running, *own));
+  } else {
+    *result = content_of<Reply>(co_await running);
+  }
+}
+
+template <class Handler, class M>
+concept returns_task = understudy::detail::is_task<std::invoke_result_t<Handler&, M&>>;
+
+template <class M, class Reply, returns_task<M> Handler>
+[[nodiscard]] auto typed_handler(Handler given, std::shared_ptr<serving_state> own) {
+  return [handler = std::make_shared<Handler>(std::move(given)),
+          own = std::move(own)](M& what) -> caf::result<Reply> {
+    const auto result = std::make_shared<caf::message>();
+    if (own->await_request(run_to_message<Reply>(handler, std::move(what), own.get(), result),
+                           result))
+      return caf::delegated<Reply>{};
+    return as_caf_error({errc::rejected, "a task takes only messages to its name"});
+  };
+}
+
 /// The call shares the handler, because `become` can replace the behavior until it has its thread.
 template <class M, class Reply, class Handler>
 [[nodiscard]] auto typed_handler(blocking_handler<Handler> marked,
                                  std::shared_ptr<serving_state> own) {
+  static_assert(!returns_task<Handler, M>, "a task has no thread of its own: remove `blocking`");
   return [handler = std::make_shared<Handler>(std::move(marked.handler)),
           own = std::move(own)](M& what) -> caf::result<Reply> {
     if (own->block_request([handler, what, &in = *own]() mutable {
@@ -164,12 +196,14 @@ void add_handler(caf::message_handler& all, const Handler& handler,
     all = all.or_else(caf::message_handler{handler});
 }
 
-/// `Handler` ignores `M`, or returns its reply, a promise of it, or an error.
+template <class Handler, class M>
+using handler_reply = final_result<std::invoke_result_t<Handler&, M&>>::type;
+
+/// `Handler` ignores `M`, or returns its reply, a task or a promise of it, or an error.
 template <class Handler, class M, class Reply>
-concept fits_reply
-    = !has_handler<M, Handler>
-      || (std::is_void_v<std::invoke_result_t<Handler&, M&>> && std::is_void_v<Reply>)
-      || std::is_convertible_v<std::invoke_result_t<Handler&, M&>, caf::result<Reply>>;
+concept fits_reply = !has_handler<M, Handler>
+                     || (std::is_void_v<handler_reply<Handler, M>> && std::is_void_v<Reply>)
+                     || std::is_convertible_v<handler_reply<Handler, M>, caf::result<Reply>>;
 
 template <class Message, bool HasHandler, bool FitsReply> void assert_handler() {
   if constexpr (!HasHandler)
@@ -241,6 +275,21 @@ caf::behavior named<K>::behavior(const Handlers&... handlers) const {
   if constexpr (detail::explain_handlers<K, Handlers...>(messages{}))
     (detail::add_handler<K>(all, handlers, own, messages{}), ...);
   return all;
+}
+
+template <class K>
+template <class Reply, class Handle, class... Ts>
+pending<expected<Reply>> named<K>::async_ask(const Handle& to, any_interval limit,
+                                             Ts&&... what) const {
+  return async_call<expected<Reply>>([&](const completion<expected<Reply>>& done) {
+    const auto failed = [done](const caf::error& why) { done(tl::unexpected{as_failure(why)}); };
+    auto open = ask(static_cast<detail::serving_state&>(*own_).self, to, interval{limit},
+                    std::forward<Ts>(what)...);
+    if constexpr (std::is_void_v<Reply>)
+      std::move(open).then([done] { done(); }, failed);
+    else
+      std::move(open).then([done](Reply& got) { done(std::move(got)); }, failed);
+  });
 }
 
 /// Describes a kind for `spawn_host`. Each new actor calls `serve(self, me)` in its own thread,

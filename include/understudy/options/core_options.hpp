@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/log/calendar_report.hpp>
 
 #include <cstddef>
 #include <string>
@@ -71,6 +72,9 @@ struct core_inputs : core_options {
   bool volatile_log = true; ///< the log is only in memory, so entries count as stored at once
   bool asks_to_lead_alone = false; ///< a node that resumes as the only voter awaits `lead_alone`
   bool machine_freezes = false;    ///< the state machine continues while its snapshot is written
+  /// Reads this node's wall clock. Null: the state machine has no calendar.
+  calendar_time (*read_calendar)(instant now) = nullptr;
+  detail::calendar_encoder encode_calendar = nullptr; ///< as in `machine_kind`
 };
 
 /// Time after which a node no longer keeps a replaced snapshot for a silent receiver.

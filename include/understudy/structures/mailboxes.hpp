@@ -65,7 +65,7 @@ public:
       mail::claim, mail::declare_layouts, mail::enlist, mail::report_silence, mail::send_inner,
       pause_names, resume_names, set_aside, set_state, mail::send_journaled, erase_aside,
       erase_actors, cancel_timers, mail::drop_replies, mail::report_end_timed, revive_many,
-      erase_many, mail::drop_replies_of>;
+      erase_many, mail::drop_replies_of, mail::set_calendar>;
   using queries
       = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
                             get_usage, mail::take_timed, list_names, list_oldest, describe_name,
@@ -77,6 +77,7 @@ public:
   using silence_command = mail::report_silence;
   using end_command = mail::report_end;
   using timed_end_command = mail::report_end_timed;
+  using calendar_command = mail::set_calendar;
 
   static constexpr structure_version machine_version{5};
   using structure_type = mailboxes;
@@ -113,6 +114,7 @@ public:
   std::uint64_t apply(const mail::report_end& c, const applied_at& at);
   std::uint64_t apply(const mail::report_end_timed& c, const applied_at& at);
   std::uint64_t apply(const mail::report_silence& c, const applied_at& at);
+  bool apply(const mail::set_calendar& c, const applied_at& at);
   mail::claim::reply apply(const mail::claim& c, const applied_at&);
   bool apply(const mail::declare_layouts& c, const applied_at&);
   [[nodiscard]] mail::read_layouts::reply query(const mail::read_layouts&) const;

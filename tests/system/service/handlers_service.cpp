@@ -2,11 +2,13 @@
 //
 // The service of the test `handlers`. Its transfers ask accounts, and its devices crash.
 // The variable VERSION selects version 2, and OWN_HANDLER installs a handler for SIGSEGV.
+// CLOCK_AHEAD moves the wall clock by so many seconds, and OLD_PROTOCOL delays the switch.
 
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>
 
+#include <dlfcn.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -16,6 +18,7 @@
 #include <csignal>
 #include <cstdint>
 #include <cstdlib>
+#include <ctime>
 #include <exception>
 #include <string>
 #include <string_view>
@@ -64,6 +67,58 @@ struct transfer {
 
   bool is_done = false;
 };
+
+/// Times are milliseconds since 1970.
+struct sale {
+  static constexpr std::string_view kind_name = "sale";
+  struct plan {
+    std::int64_t opens = 0;
+  };
+  struct open {};
+  struct buy {
+    int cents = 0;
+  };
+  struct read_clock {};
+  struct get_opening {};
+  using messages = understudy::commands<plan, open, buy, read_clock>;
+  using queries = understudy::queries<get_opening>;
+  using self = structures::named<sale>;
+
+  static void handle(plan what, const self& me) {
+    me.set_timer("opening", open{}, understudy::calendar_time{what.opens * 1ms});
+  }
+  void handle(open, const self& me) { opened = handle(read_clock{}, me); }
+  static std::int64_t handle(read_clock, const self& me) {
+    return me.now().time_since_epoch() / 1ms;
+  }
+  [[nodiscard]] std::int64_t query(get_opening) const { return opened; }
+
+  /// Takes the price from two accounts, or from neither.
+  static understudy::task<int> handle(buy what, const self& me) {
+    if (what.cents <= 0)
+      understudy::refuse("no such price", "unknown", understudy::refusal_status::not_found);
+    const auto of_ann = me.async_request<account>("ann", account::book{-what.cents});
+    const auto of_bob = me.async_request<account>("bob", account::book{-2 * what.cents});
+    const auto left = (co_await of_ann).value();
+    if (co_await of_bob)
+      co_return left;
+    me.send<account>("ann", account::book{what.cents});
+    co_return me.decline("bob has no cover", "no_cover");
+  }
+
+  std::int64_t opened = 0;
+};
+
+/// Replaces the function of the C library in this process.
+extern "C" int clock_gettime(clockid_t which, timespec* time) noexcept {
+  static const auto real
+      = reinterpret_cast<int (*)(clockid_t, timespec*)>(::dlsym(RTLD_NEXT, "clock_gettime"));
+  static const char* const ahead = std::getenv("CLOCK_AHEAD");
+  const int result = real(which, time);
+  if (ahead != nullptr && which == CLOCK_REALTIME)
+    time->tv_sec += std::strtol(ahead, nullptr, 10);
+  return result;
+}
 
 int descend(const volatile int& above) {
   const volatile int own = above;
@@ -154,13 +209,17 @@ int main(int argc, char** argv) {
     const auto lease = std::getenv("LONG_LEASE") != nullptr ? 600s : 3s;
     here.keep(structures::spawn_host(here.system(), here.node(),
                                      {structures::kind<account>(), structures::kind<transfer>(),
-                                      structures::kind<device>(serve)},
+                                      structures::kind<device>(serve), structures::kind<sale>()},
                                      {.lease = lease, .service_version = version})
                   .value());
   };
   understudy::service_options options;
-  options.admin.api = understudy::describe<structures::mailboxes, account, transfer, device>();
+  options.admin.api
+      = understudy::describe<structures::mailboxes, account, transfer, device, sale>();
+  if (std::getenv("OLD_PROTOCOL") != nullptr)
+    options.tcp.protocol_max = understudy::protocol_oldest;
   options.admin.offers
-      = {"transfer/move", "account/book", "device/report", "device/upload", "device/dial"};
+      = {"transfer/move", "account/book", "device/report",   "device/upload",   "device/dial",
+         "sale/plan",     "sale/buy",     "sale/read_clock", "sale/get_opening"};
   return understudy::run_service<structures::mailboxes>(argc, argv, start, options);
 }

@@ -7,6 +7,8 @@
 #include "data_client.hpp"
 #include "data_text.hpp"
 
+#include <chrono>
+#include <format>
 #include <map>
 #include <ostream>
 #include <ranges>
@@ -22,7 +24,18 @@ inline void print_abandoned(const json_tree& done, std::ostream& out) {
         << " to " << escaped(one.bytes_in("asker")) << ')' << std::endl;
 }
 
-/// Adds the field `caller` to the messages that have one. They are set aside, or wait for `name`.
+/// Takes an item of `list_callers`.
+inline void add_details(const json_tree& item, json_tree& message) {
+  if (!item.bytes_in("caller").empty())
+    message.items.push_back(item.items.at(1));
+  if (const std::chrono::milliseconds date{std::stoll(item["date_ms"].text)}; date.count() > 0)
+    message.items.push_back(
+        {json_tree::kind::string,
+         std::format("{:%FT%TZ}", std::chrono::sys_time<std::chrono::milliseconds>{date}), "date"});
+}
+
+/// Adds the fields `caller` and `date` to the messages that have them. They are set aside, or wait
+/// for `name`.
 inline void add_callers(data_client& service, std::vector<json_tree>& messages,
                         const std::string& name = {}) {
   const auto query = service.mailboxes() + "list_callers";
@@ -37,7 +50,7 @@ inline void add_callers(data_client& service, std::vector<json_tree>& messages,
     for (const auto& item : found["reply"]["items"].items)
       for (auto& one : some)
         if (one["id"].text == item["id"].text)
-          one.items.push_back(item.items.back());
+          add_details(item, one);
   }
 }
 

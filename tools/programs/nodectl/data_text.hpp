@@ -61,7 +61,8 @@ namespace nodectl {
   const auto& type = message["message"].text;
   const auto caller = message.bytes_in("caller");
   return printable(type.empty() ? "(not described)" : type) + ' ' + value_text(message, "fields")
-         + (caller.empty() ? "" : " from " + escaped(caller));
+         + (caller.empty() ? "" : " from " + escaped(caller))
+         + (message["date"].text.empty() ? "" : " at " + printable(message["date"].text));
 }
 
 /// Takes a request that a handler has made.

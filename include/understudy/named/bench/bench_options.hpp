@@ -22,6 +22,8 @@ struct bench_options {
   /// Maximum number of steps while time stands still, which ends an endless exchange of messages.
   /// A message takes about 15 steps.
   std::uint64_t steps_max = 1'000'000;
+  /// The calendar time at which the bench begins.
+  calendar_time date = std::chrono::sys_days{std::chrono::year{2030} / 1 / 1};
 };
 
 } // namespace understudy::testing

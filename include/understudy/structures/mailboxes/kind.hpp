@@ -98,9 +98,10 @@ template <actor_kind K, query_of<K> Q> [[nodiscard]] kind_request query_for(cons
 }
 
 [[nodiscard]] inline mail::letter encode_letter(std::string_view name, const kind_request& what,
-                                                interval delay, wire::item_order order) {
+                                                interval delay, wire::item_order order,
+                                                interval date = {}) {
   auto [body, version] = understudy::detail::encode_kind_request(what, order);
-  return {address_for(what, name), {std::move(body), version}, delay};
+  return {address_for(what, name), {std::move(body), version}, delay, date};
 }
 
 } // namespace detail

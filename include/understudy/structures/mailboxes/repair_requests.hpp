@@ -187,13 +187,15 @@ struct list_delayed {
   template <class Archive> void serialize(Archive& archive) { archive(kind, name, after); }
 };
 
-/// Returns the callers of messages that have one. They are set aside, or wait for `name`.
+/// Returns the callers and the dates of messages that have any. They are set aside, or wait for
+/// `name`.
 struct list_callers {
   static constexpr structure_version since{7};
   struct item {
     message_number id = {};
     std::string caller = {};
-    template <class Archive> void serialize(Archive& archive) { archive(id, caller); }
+    std::int64_t date_ms = 0; ///< since 1970; 0: it has no date
+    template <class Archive> void serialize(Archive& archive) { archive(id, caller, date_ms); }
   };
   struct reply {
     std::vector<item> items = {};

@@ -91,9 +91,14 @@ struct letter {
   address to = {};
   payload body = {};
   interval delay{0};
+  interval date{0}; ///< as in `delay_or_date`, from version 7 on. It replaces the delay
 
+  [[nodiscard]] bool has_date() const { return date != interval{0}; }
   [[nodiscard]] std::uint64_t size() const { return item_bytes + to.size() + body.data.size(); }
-  template <class Archive> void serialize(Archive& archive) { archive(to, body, delay); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(to, body, delay);
+    understudy::detail::added_in_protocol<13>(archive, date);
+  }
 };
 
 /// The end of a request, with the fields of its `outcome`.
@@ -278,7 +283,10 @@ struct result {
   std::optional<payload> state = {}; ///< none: unchanged
   bool erases = false;
   std::vector<letter> letters = {};
-  bytes reason = {}; ///< the `wire::reason` of a refusal, from version 7 on
+  bytes reason = {}; ///< the `wire::reason` of a refusal or a decline, from version 7 on
+
+  /// Returns true if the result commits with an error in place of its reply.
+  [[nodiscard]] bool declines() const { return how == ending::handled && !reason.empty(); }
 
   [[nodiscard]] std::uint64_t size() const {
     auto sum = item_bytes + of.name.size() + reply.size() + reason.size()

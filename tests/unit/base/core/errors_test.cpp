@@ -62,6 +62,7 @@ constexpr bool is_listed(errc code) {
   case errc::history_lost:
   case errc::out_of_order:
   case errc::reply_purged:
+  case errc::declined:
   case errc::outcome_unknown:
     return true;
   }
@@ -82,8 +83,8 @@ TEST_CASE("every error has a name of its own") {
     ++listed;
     names.insert(name);
   }
-  CHECK(listed == 46);
-  CHECK(names.size() == 46);
+  CHECK(listed == 47);
+  CHECK(names.size() == 47);
 }
 
 TEST_CASE("only an unknown outcome is uncertain") {
@@ -119,7 +120,7 @@ TEST_CASE("had_no_effect is false for each error after which a command may have 
       others.append(name).append(" ");
   CHECK(others
         == "none session_unknown sequence_reused already_answered reply_too_large reply_purged "
-           "outcome_unknown ");
+           "declined outcome_unknown ");
 }
 
 TEST_CASE("a text is private unless its author makes it public") {

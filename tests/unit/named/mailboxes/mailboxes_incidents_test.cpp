@@ -33,7 +33,7 @@ using event_counts = std::map<std::string_view, std::uint64_t>;
 class incident_run : chain_handlers {
 public:
   incident_run(std::uint64_t seed, std::uint32_t format, event_counts& seen)
-      : world_{seed, format}, seen_{seen} {
+      : world_{seed, format}, seen_{seen}, has_calendar_{format >= 7} {
     threads_max = random().chance(0.5) ? 256 : 2 + random().below(6);
     world_.on_applied = std::bind_front(&incident_run::follow, this);
     world_.submit(mail::join{{1}, lease, 1}); // the first host sets the version of the kinds
@@ -59,6 +59,8 @@ public:
       settle();
     seen_["doubts"] += doubts;
     seen_["followers"] += followers;
+    for (const auto& [event, times] : events)
+      seen_[event] += times;
     seen_["transfers"] += ledger_.transfers();
     return broken_;
   }
@@ -66,6 +68,7 @@ public:
 private:
   static constexpr interval lease = 10s;
   static constexpr const char* always_on = "quick/on";
+  static constexpr const char* alarm_clock = "quick/alarm";
   /// A handler asks only the next kind, so no chain is a circle.
   static constexpr std::array<const char*, 3> chain_kinds{"first", "middle", "last"};
 
@@ -76,7 +79,7 @@ private:
 
   testing::random_stream& random() { return world_.random; }
 
-  [[nodiscard]] const mail_world& world() const override { return world_; }
+  [[nodiscard]] mail_world& world() override { return world_; }
 
   void require(bool holds, const std::string& otherwise) override {
     if (!holds)
@@ -185,12 +188,24 @@ private:
       post(is_wide || random().chance(0.8) ? made
                                            : chain_steps{any_step("quick", random().below(6))});
     }
+    if (has_calendar_)
+      disturb_clocks();
     for (auto left = random().below(5); left > 0; --left)
       transfer();
     for (const interval delay : {50ms, 300ms}) // a switch meets the transfers between two attempts
       world_.schedule(delay, [this] { world_.submit(mail::raise_version{++kinds_version_}); });
     if (random().chance(0.5))
       flood_account();
+  }
+
+  /// Sets an alarm, and lets the calendar or one wall clock jump. The next messages follow at once.
+  void disturb_clocks() {
+    const auto far = [this] { return random().between(2s, random().chance(0.5) ? 20s : 8'760h); };
+    if (random().chance(0.5))
+      world_.set_clock(random().below(3), random().chance(0.5) ? far() : -far());
+    if (random().chance(0.5))
+      world_.skip(far(), random().chance(0.5));
+    post({{.name = alarm_clock, .posted = world_.date(), .alarm = far()}});
   }
 
   /// Most of these messages run ahead. Some fail, and some cancel the timer of an earlier one.
@@ -217,11 +232,14 @@ private:
     own.has_limit = random().chance(0.3);
     own.refuses = rarely();
     own.repeats = rarely();
+    own.is_split = random().chance(0.4);
+    own.posted = has_calendar_ ? world_.date() : 0s;
     const auto wallet = random().below(4);
     for (const auto number : {wallet, (wallet + 1) % 4, random().below(4)})
       made.push_back({.name = "account/" + std::to_string(number),
                       .time = random().between(0ms, 20ms),
-                      .refuses = rarely()});
+                      .refuses = rarely(),
+                      .declines = has_calendar_ && random().chance(0.1)});
     post(made);
   }
 
@@ -439,6 +457,10 @@ private:
     names_.insert(always_on);
     probe(std::exchange(names_, {}), 1s, "A23: a healthy name does not reply after the faults");
     require(world_.read(mail::get_usage{}).hosts == nodes_.size(), "A8: a host has not returned");
+    for (const auto& one : world_.read(mail::list_delayed{.name = alarm_clock}).items)
+      require(wire::decode<chain_steps>(one.body.data.view()).value().front().date
+                  > world_.date() - 1s,
+              "A27: a timer waits although its date has passed");
     broken_.merge(ledger_.audit(world_));
     seen_["requests of dead letters"] += world_.read(mail::list_requests{}).items.size();
     for (const auto& one : world_.read(mail::list_aside{}).items) {
@@ -451,6 +473,7 @@ private:
 
   mail_world world_;
   event_counts& seen_;
+  const bool has_calendar_; ///< and declines
   money_ledger ledger_;
   const bool is_storm_ = random().chance(0.6);
   const bool is_durable_ = random().chance(0.7);
@@ -469,7 +492,7 @@ private:
   std::set<std::string> broken_;
 };
 
-TEST_CASE("A7 to A9, A18, A21 to A25: an incident costs only the names that it concerns") {
+TEST_CASE("A7 to A9, A18, A21 to A27: an incident costs only the names that it concerns") {
   using test_support::number_from;
   const auto first = number_from("UNDERSTUDY_SEED", 1);
   const auto seeds = number_from("UNDERSTUDY_STRUCTURE_SEEDS", 40);
@@ -484,7 +507,8 @@ TEST_CASE("A7 to A9, A18, A21 to A25: an incident costs only the names that it c
     text += (text.empty() ? "" : ", ") + std::to_string(times) + " " + std::string{event};
   MESSAGE(text);
   for (const auto* event : {"crashes", "doubts", "trials", "reports during a risk", "transfers",
-                            "requests of dead letters", "timed reports", "followers"})
+                            "requests of dead letters", "timed reports", "followers",
+                            "split transfers", "declines", "dates", "waits for the calendar"})
     CHECK_MESSAGE((seen[event] > 0 || seeds < 40), "the runs had no ", std::string{event});
 }
 

@@ -90,6 +90,39 @@ TEST_CASE_FIXTURE(asking, "a result that has skipped a request with an effect is
   CHECK(usage().bytes == 2 * mail::item_bytes + std::string{"bpaid"}.size());
 }
 
+TEST_CASE_FIXTURE(asking, "a circle through any of several open requests is found") {
+  use_version(7);
+  request("a", "b");
+  request("a", "c");
+  request("b", "a");
+  request("b", "d");
+  CHECK(end("a", {{.how = ending::crashed}, {}, mail::retry_terms::cut_short()})
+        == verdict::set_aside);
+  CHECK(is_aside_for("it waits for b, which waits for a:"));
+}
+
+TEST_CASE_FIXTURE(asking, "a request cannot overtake an earlier one to the same name") {
+  use_version(7);
+  const auto second = [&] {
+    const mail::send batch{{7}, 0, 1h, {{{"b", text("withdraw")}, {++tickets}, true}}};
+    return apply(mail::send_journaled{{{batch}, {{attempt_of("a"), 1}}}, {mail::request_terms{}}});
+  };
+  CHECK(second().refused.at(0).error == errc::overloaded);
+  request("a", "b");
+  CHECK(second().refused.empty());
+}
+
+TEST_CASE_FIXTURE(asking, "a declined request counts, and an old reader takes it for applied") {
+  use_version(7);
+  request("a", "b");
+  CHECK(reply("b", {{.reason = wire::encode_reason(public_failure(errc::declined, "no cover"))}})
+        == verdict::done);
+  CHECK(answer() == errc::reply_too_large);
+  CHECK(ask(mail::read_answers{{7}}).answers.at(0).end().why()
+        == failure{errc::declined, "no cover"});
+  CHECK(reply("a", {{.how = ending::refused}}) == verdict::set_aside);
+}
+
 TEST_CASE_FIXTURE(asking, "an effect of the target's own request counts for its asker") {
   bool may_stay = false;
   SUBCASE("as a rule") {}

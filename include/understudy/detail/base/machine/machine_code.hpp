@@ -165,6 +165,16 @@ template <class M>
 }
 
 template <class M>
+[[nodiscard]] std::vector<bytes> encode_calendar([[maybe_unused]] const calendar_report& what,
+                                                 std::uint32_t,
+                                                 [[maybe_unused]] std::uint32_t protocol) {
+  if constexpr (requires { requires command_of<typename M::calendar_command, M>; })
+    if (since_of<typename M::calendar_command> <= version_by_protocol<M>(protocol))
+      return {encode_command<M>(M::calendar_command::of(what))};
+  return {};
+}
+
+template <class M>
 concept has_measure
     = requires { static_cast<void (M::*)(usage_meter&) const noexcept>(&M::measure); };
 
@@ -233,7 +243,8 @@ template <class M> [[nodiscard]] machine_kind describe_kind() {
             .structures = {structures_in<M>, plain_structure<M>},
             .commands = single_commands<M>,
             .common_from = common_from<M>,
-            .encode_silence = encode_silence<M>};
+            .encode_silence = encode_silence<M>,
+            .encode_calendar = encode_calendar<M>};
 }
 
 template <class M, class C> struct command_function {

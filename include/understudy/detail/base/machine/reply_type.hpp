@@ -5,6 +5,7 @@
 /// Finds the type of the reply to a message or a query of a kind of named actors.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/core/task.hpp>
 #include <understudy/detail/base/machine/state_answerer.hpp>
 #include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/machine.hpp>
@@ -37,12 +38,14 @@ template <class T, class From> inline constexpr bool converts_itself = false;
 template <class T, class From>
 inline constexpr bool converts_itself<std::optional<T>, From> = std::is_constructible_v<T, From>;
 
-/// The result of `named::retry_later`, which a handler can return in place of any reply.
+/// The result of `retry_later` and `decline`, which a handler can return in place of any reply.
 ///
 /// That result is constant, and only then converts to a plain type. CAF tests a copy, so its result
 /// types find no value, and take the error.
 struct deferred_reply {
-  static constexpr const char* text = "the message runs again later";
+  [[nodiscard]] static failure error() {
+    return caused_by(cause::early_end, errc::rejected, "the handler has ended without a reply");
+  }
 
   template <class T>
     requires requires { deferral_in<T>::make; }
@@ -54,7 +57,7 @@ struct deferred_reply {
   template <class T>
     requires(!is_of_caf<T> && !converts_itself<T, const deferred_reply>)
   explicit(false) operator T() const& {
-    refuse(text);
+    throw refusal{error()};
   }
   template <class T>
     requires(!is_of_caf<T>)
@@ -110,7 +113,8 @@ concept error_enum
 template <class R>
 concept caf_result = is_of_caf<R> || error_enum<R>;
 
-/// The reply that a function with the result `R` gives. `caf::result<T>` and a promise give `T`.
+/// The reply that a function with the result `R` gives. A task, `caf::result<T>` and a promise give
+/// `T`.
 template <class R>
 struct reply_in : std::conditional<caf_result<R> || std::is_same_v<R, deferred_reply>
                                        || std::is_same_v<R, no_handler>,
@@ -118,6 +122,7 @@ struct reply_in : std::conditional<caf_result<R> || std::is_same_v<R, deferred_r
 template <template <class...> class Wrapper, class T>
   requires is_of_caf<Wrapper<T>>
 struct reply_in<Wrapper<T>> : reply_in<T> {};
+template <class T> struct reply_in<task<T>> : reply_in<T> {};
 
 template <class R>
 concept declares_reply = requires { typename R::reply; };

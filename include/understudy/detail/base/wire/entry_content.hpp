@@ -13,6 +13,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -27,7 +28,9 @@
 
 namespace understudy {
 
-template <class Archive> void serialize(Archive&, no_op&) {}
+template <class Archive> void serialize(Archive& archive, no_op& n) {
+  detail::added_in_protocol<13>(archive, n.calendar);
+}
 template <class Archive> void serialize(Archive&, open_session&) {}
 template <class Archive> void serialize(Archive&, expire_sessions&) {}
 template <class Archive> void serialize(Archive& archive, command& c) {

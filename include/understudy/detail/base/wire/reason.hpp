@@ -21,16 +21,18 @@ struct reason {
   std::string application_code = {};
   std::string public_text = {};
   std::string private_text = {}; ///< empty: the public text is the whole text
+  refusal_status status = {};
 
   template <class Archive> void serialize(Archive& archive) {
-    archive(cause, version, application_code, public_text, private_text);
+    archive(cause, version, application_code, public_text, private_text, status);
   }
 };
 
 /// The result is never empty.
 [[nodiscard]] inline bytes encode_reason(const failure& why) {
   return encode_layered(reason{why.cause, why.version, why.application_code, why.public_text,
-                               why.detail == why.public_text ? std::string{} : why.detail});
+                               why.detail == why.public_text ? std::string{} : why.detail,
+                               why.status});
 }
 
 /// A reason that is purged or unreadable leaves only the code.
@@ -41,7 +43,8 @@ struct reason {
           .application_code = std::move(read.application_code),
           .public_text = std::move(read.public_text),
           .cause = read.cause,
-          .version = read.version};
+          .version = read.version,
+          .status = read.status};
 }
 
 } // namespace understudy::wire

@@ -3,6 +3,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/partial_types.hpp>
 #include <understudy/wire/codec.hpp>
@@ -141,11 +142,19 @@ UNDERSTUDY_SEAM expected<void> decode_value_in(std::uint32_t version,
 }
 
 UNDERSTUDY_SEAM bytes encode_layers(value_writer value, field_versions versions, bytes_pool* pool) {
+  // The replies of hosts often have fields of the library, so those need no second pass.
+  const field_versions first{1, versions.known, versions.order};
+  layer_writer own{first, protocol_newest};
   output_archive archive;
-  archive.select({1, versions.known, versions.order});
+  archive.select(first, &own);
   value(archive);
-  if ((archive.skipped_fields() && versions.used > 1) || archive.missed_protocol() > 0)
-    if (const auto added = layers_of(versions, value, archive.missed_protocol()); !added.empty())
+  const auto protocol = archive.missed_protocol();
+  const bool has_own = protocol == protocol_newest;
+  if (const bool has_others = archive.skipped_fields() && versions.used > 1;
+      has_others || protocol > 0)
+    if (const auto added
+        = has_own && !has_others ? own.take() : layers_of(versions, value, protocol);
+        !added.empty())
       archive(added);
   return archive.take(pool);
 }

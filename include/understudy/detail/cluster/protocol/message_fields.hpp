@@ -54,7 +54,8 @@ template <class Archive, class T> void whole_result(Archive& archive, expected<T
     return;
   auto& why = result.error();
   known_error(archive, why.code);
-  added_in_protocol<13>(archive, why.application_code, why.public_text, why.cause, why.version);
+  added_in_protocol<13>(archive, why.application_code, why.public_text, why.cause, why.version,
+                        why.status);
 }
 
 /// Refuses a member with an unknown status.

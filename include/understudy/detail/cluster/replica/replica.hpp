@@ -574,7 +574,20 @@ private:
     return {};
   }
 
-  expected<bytes> carry_out(const no_op&, const entry& e, outbox& out) {
+  /// Watchers do not see the leader's command, which those of release 0.11.0 could not decode.
+  void set_calendar(const bytes& body, const entry& e, outbox& out) {
+    const auto reply = run({.body = body}, e);
+    static_cast<void>(machine_->take_carried());
+    static_cast<void>(machine_->take_report());
+    if (!reply && reply.error().code != errc::rejected)
+      stop(e.index, reply.error().detail, reply.error().code == errc::machine_stopped, out);
+  }
+
+  expected<bytes> carry_out(const no_op& what, const entry& e, outbox& out) {
+    if (!what.calendar.empty()) {
+      set_calendar(what.calendar, e, out);
+      return {};
+    }
     if (ends_sessions(e.stamp)) {
       sessions_.expire_due(e.stamp);
       return {};

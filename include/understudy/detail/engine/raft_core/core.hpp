@@ -505,7 +505,8 @@ private:
             .open_sync_time = is_writing ? state_.sync_time : interval{0},
             .led_after = leader ? leader->led_after() : log_time{},
             .verdict = state_.judged.verdict,
-            .has_large_state = compaction::needs_turn(state_)};
+            .has_large_state = compaction::needs_turn(state_),
+            .wrong_clocks = leader ? leader->wrong_clocks(state_) : std::vector<wrong_clock>{}};
   }
 
   /// Returns the snapshot that arrives, and the reason why the node cannot take or write one.

@@ -51,6 +51,8 @@ public:
                         .attempt = m.attempt,
                         .read_round = m.read_round,
                         .unfit = state.is_unfit()};
+    if (const auto read = state.options.read_calendar)
+      answer.calendar = read(now).time_since_epoch();
     if (!state.agrees_at(m.previous)) {
       answer.hint = state.log.agreement_at_most(m.previous.index.previous(), m.previous.term);
       return out.send(from, answer);

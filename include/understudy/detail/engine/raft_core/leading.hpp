@@ -10,6 +10,7 @@
 #include <understudy/detail/cluster/roster/succession.hpp>
 #include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/cluster/roster/zone_failures.hpp>
+#include <understudy/detail/engine/raft_core/calendar_keeper.hpp>
 #include <understudy/detail/engine/raft_core/command_order.hpp>
 #include <understudy/detail/engine/raft_core/commit_timer.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
@@ -38,6 +39,7 @@ public:
   /// Appends an entry of the new term, because only it commits the earlier entries (§5.4.2).
   leading(core_state& state, become_leader how, instant now)
       : lease_{state.log.last().index.next()}, turns_{now},
+        calendar_{state.self, state.options.election_timeout_max, now},
         expired_at_{now - state.log.last_stamp().since_founding % sweep_period(state)}, since_{now},
         ran_at_{now}, founded_at_{now - state.log.last_stamp().since_founding},
         led_after_{state.log.last_stamp()}, first_index_{state.log.last().index.next()},
@@ -54,6 +56,7 @@ public:
   void on(propose& m, core_state& state, instant now, outbox& out) {
     if (transfer_.active())
       return transfer_.keep(std::move(m));
+    keep_calendar(state, now);
     proposed taken{.batch = m.batch, .first = state.log.last().index.next()};
     if (state.is_unfit()) {
       taken.why = why_halted(state, now);
@@ -180,6 +183,7 @@ public:
     const bool claims = detail::is_among(tracked_.claimants, from);
     const bool before = claims && is_ready(from, state, now);
     replication_.on(from, m, state, now);
+    calendar_.on_clock(from, calendar_time{m.calendar}, reads_.proven_at(m.read_round), now);
     if (claims && before != is_ready(from, state, now))
       news_ = true;
   }
@@ -207,11 +211,13 @@ public:
     if (should_pass_on(state, now))
       pass_on(state, now);
     expire_idle_sessions(state, now);
+    keep_calendar(state, now);
     tick(state, now);
   }
 
   void settle(core_state& state, instant now, outbox& out) {
     skip_pause(state, now);
+    keep_calendar(state, now);
     commit(state);
     if (state.newest().content->joint()) {
       continue_change(state, now);
@@ -260,6 +266,10 @@ public:
   /// Returns the time on this node's clock from which log time counts. A pause moves it.
   [[nodiscard]] instant founded_at() const { return founded_at_; }
   [[nodiscard]] log_time led_after() const { return led_after_; }
+
+  [[nodiscard]] std::vector<wrong_clock> wrong_clocks(const core_state& state) const {
+    return calendar_.wrong_clocks(state.newest().content->voters, founded_at_);
+  }
 
   /// Returns true if the lease holds, so that reads need no round.
   [[nodiscard]] bool leased(const core_state& state, instant now) const {
@@ -344,6 +354,22 @@ private:
     replication_.hurry_through(tick_index_);
   }
 
+  /// Stores the offset between the calendar and log time, if it has changed.
+  void keep_calendar(core_state& state, instant now) {
+    const auto& o = state.options;
+    if (!o.read_calendar || transfer_.active() || state.is_unfit()
+        || !replication_.can_store(state, log_space::reserve))
+      return;
+    skip_pause(state, now);
+    const auto in = state.newest().content;
+    const auto report = calendar_.step(in->voters, o.read_calendar(now), founded_at_, now);
+    if (!report)
+      return;
+    for (auto& body : o.encode_calendar(*report, in->machine_version, in->protocol_version))
+      append(share(no_op{std::move(body)}), state, now);
+    replication_.hurry_through(state.log.last().index);
+  }
+
   void append(std::shared_ptr<const payload>&& what, core_state& state, instant now) {
     // Log time continues from the end of the log, at the pace of this leader's clock.
     skip_pause(state, now);
@@ -354,6 +380,9 @@ private:
   }
 
   void put_in_force(configuration next, core_state& state, instant now) {
+    if (const auto& in = *state.newest().content;
+        next.machine_version != in.machine_version || next.protocol_version != in.protocol_version)
+      calendar_.repeat();
     append(share(configuration_ptr{std::make_shared<configuration>(std::move(next))}), state, now);
     replication_.hurry_through(state.log.last().index);
     choose_peers(state, now);
@@ -602,6 +631,7 @@ private:
   read_queue reads_;
   read_lease lease_;
   turn_queue turns_;
+  detail::calendar_keeper calendar_;
   transfer transfer_;
   std::optional<replacement> replacement_;
   commit_timer commit_timer_;

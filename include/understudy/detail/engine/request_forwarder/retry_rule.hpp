@@ -73,6 +73,7 @@ enum class attempt_meaning : std::uint8_t {
   case errc::not_applied:
   case errc::reply_too_large:
   case errc::reply_purged:
+  case errc::declined:
   case errc::stale:
   case errc::settings_differ:
   case errc::storage_missing:

@@ -2,11 +2,9 @@
 #pragma once
 
 /// \file
-/// Makes the requests and queries of blocking handlers, and decides what an error means for them.
-///
-/// An earlier attempt may have sent the same request, and only `mailboxes` knows that. So a handler
-/// can commit after an error only if `mailboxes` or the target has refused the request.
+/// Connects the calls of tasks and of blocking handlers with their actor, and with the cluster.
 
+#include <understudy/core/refusal.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/named_client.ipp>
 #include <understudy/detail/named/actors/open_calls.hpp>
@@ -14,19 +12,18 @@
 
 #include <algorithm>
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
+#include <exception>
+#include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <variant>
 
 namespace understudy::structures::detail {
-
-/// Maximum number of requests of one attempt, whose replies `mailboxes` stores for the next one.
-inline constexpr std::size_t requests_max = 1'000;
 
 /// The port of a host on a node or a client. Thread-safe.
 class cluster_port final : public call_port {
@@ -38,55 +35,36 @@ public:
 
   [[nodiscard]] understudy::detail::member_route route() const override { return source_.route; }
 
-  call_result request(mail::letter what, mail::inner_origin by,
-                      const understudy::detail::kind_outline& types, const patience& how) override {
-    const auto* checked = source_.body->accepts_types() ? nullptr : &types;
-    return await(how, [&](result_taker<bytes> then) {
-      sender().sending.post([what = std::move(what), by = std::move(by), then = std::move(then),
-                             checked, timeout = timeout_](sender_actor& in) mutable {
-        in.follow_switch(what.body.version);
-        in.sender.add_inner(std::move(what), std::move(by), end_of_wait(in.clock().now(), timeout),
-                            then, checked);
-      });
+  void request(mail::letter what, mail::inner_origin by, const kind_outline* types,
+               taker then) override {
+    sender().sending.post([what = std::move(what), by = std::move(by), then = std::move(then),
+                           checked = source_.body->accepts_types() ? nullptr : types,
+                           timeout = timeout_](sender_actor& in) mutable {
+      in.follow_switch(what.body.version);
+      in.sender.add_inner(std::move(what), std::move(by), end_of_wait(in.clock().now(), timeout),
+                          then, checked);
     });
   }
 
-  call_result query_name(name_query what, const patience& how) override {
-    return await(how, [&](const result_taker<bytes>& then) {
-      ask_name(sender(), std::move(what), timeout_, how.stop,
-               [then](expected<name_reply> got) { then(body_of(std::move(got))); });
-    });
+  void query_name(name_query what, const std::stop_token& stop, taker then) override {
+    ask_name(sender(), std::move(what), timeout_, stop,
+             [then = std::move(then)](expected<name_reply> got) { then(body_of(std::move(got))); });
   }
 
-  call_result query_machine(understudy::detail::member_route to, expected<request_body> what,
-                            const patience& how) override {
+  void query_machine(understudy::detail::member_route to, expected<request_body> what,
+                     taker then) override {
     if (to)
       understudy::detail::address_to(*to, what);
-    return await(how, [&](const result_taker<bytes>& then) {
-      source_.body->call(std::move(what), {},
-                         {false, [then](expected<reply>&& got) { then(got.map(&reply::body)); }});
-    });
+    source_.body->call(
+        std::move(what), {},
+        {false, [then = std::move(then)](expected<reply>&& got) { then(got.map(&reply::body)); }});
+  }
+
+  [[nodiscard]] bool wait(call_inbox& inbox, const patience& how) override {
+    return inbox.wait(how.stop, how.limit);
   }
 
 private:
-  /// Calls `begin(taker)`, and waits until the taker has its result.
-  template <class Begin> [[nodiscard]] static call_result await(const patience& how, Begin begin) {
-    struct slot {
-      std::mutex mutex;
-      std::condition_variable_any is_filled;
-      call_result value;
-    };
-    const auto own = std::make_shared<slot>();
-    begin([own](expected<bytes> got) {
-      const std::lock_guard lock{own->mutex};
-      own->value = std::move(got);
-      own->is_filled.notify_one();
-    });
-    std::unique_lock lock{own->mutex};
-    own->is_filled.wait_for(lock, how.stop, how.limit, [&] { return own->value.has_value(); });
-    return std::move(own->value);
-  }
-
   /// A sender has two threads, so only a host whose handlers ask starts one.
   [[nodiscard]] shared_sender& sender() {
     const std::lock_guard lock{mutex_};
@@ -102,173 +80,196 @@ private:
   std::shared_ptr<shared_sender> sender_;
 };
 
-/// Returns the port of a blocking handler. Any other handler has its message set aside.
-[[nodiscard]] inline expected<std::shared_ptr<call_port>> port_for(serving_state& by,
-                                                                   const std::string& function) {
-  if (!by.current.stop.stop_possible()) {
-    const failure why{
-        errc::rejected,
-        "me." + function
-            + " waits, so it needs a blocking handler: list the message in `using "
-              "blocking = commands<...>`, or wrap the handler in structures::blocking"};
-    if (by.effects_of(function))
-      by.decide(mail::ending::too_large, why.detail);
-    return tl::unexpected{why};
-  }
-  if (auto port = by.link->calls->port.lock(); port && !by.link->is_discarded)
+// -- the owner of the calls -----------------------------------------------------------------------
+
+UNDERSTUDY_SEAM std::shared_ptr<call_port>
+serving_state::port_for(const call_port::taker& then) const {
+  if (auto port = link->calls->port.lock(); port && !link->is_discarded)
     return port;
-  return fail(errc::stopped, "the attempt of " + by.link->name + " has ended");
+  then(fail(errc::stopped, "the attempt of " + link->name + " has ended"));
+  return nullptr;
 }
 
-/// Defers the attempt while its target is paused or busy, which must not count as a no. The last
-/// thread that could run the target is deferred too, unless its reply is quick. The next attempt
-/// finds the request by its key.
-[[nodiscard]] inline call_result request_or_defer(serving_state& by, call_port& port,
-                                                  mail::letter what, mail::inner_origin asker,
-                                                  const understudy::detail::kind_outline& types) {
-  constexpr interval time_per_try = std::chrono::milliseconds{100};
-  constexpr interval busy_pause = std::chrono::seconds{1};
-  auto& calls = *by.link->calls;
-  const auto wait = calls.begin_wait(*by.link, what);
-  call_port::patience how{calls.stop_token(*by.link)};
-  if (wait.fills_pool) // a first attempt rarely has a stored reply
-    how.limit = time_per_try * static_cast<int>(std::min<std::uint64_t>(by.current.tries - 1, 100));
-  auto got = port.request(std::move(what), std::move(asker), types, how);
-  const bool is_busy = got && !*got && got->error().code == errc::overloaded;
-  if (is_busy || (!got && wait.fills_pool))
-    by.effects->again = mail::retry_terms::cut_short(is_busy ? busy_pause : interval{0});
-  if (is_busy)
-    by.decide(mail::ending::crashed, got->error().detail);
-  return got;
-}
-
-/// Returns the encoded reply or an error. It decides the attempt unless that error is a certain no.
-[[nodiscard]] inline expected<bytes>
-request_in_handler(serving_state& by, expected<mail::letter> what,
-                   const understudy::detail::kind_outline& types, mail::request_terms terms) {
-  const auto end_attempt = [&](mail::ending how, failure why) {
-    by.decide(how, why.detail);
-    return tl::unexpected{std::move(why)};
-  };
-  const auto port = port_for(by, "request");
-  if (!port && !by.effects)
-    return tl::unexpected{port.error()};
-  if (!port || !what)
-    return end_attempt(mail::ending::crashed, port ? what.error() : port.error());
-  const auto to = what->to;
-  if (to == by.link->name)
-    return fail(errc::rejected, to + " would wait for itself: use me.send");
-  auto& asked = by.current.asked;
-  if (asked.size() == requests_max)
-    return end_attempt(
-        mail::ending::too_large,
-        public_failure(errc::too_large, "a handler makes at most " + std::to_string(requests_max)
-                                            + " requests: continue in a message to its own name"));
-  if (by.current.decided) // the handler has seen an error that its next attempt may not see
-    return fail(errc::outcome_unknown, by.current.decided->reason);
-  auto seen = by.current.journal.take();
-  if (!seen)
-    return end_attempt(mail::ending::too_large, seen.error());
-  terms.run = mail::run_terms::of(by.link->number.value).number;
-  terms.seen = std::move(*seen);
-  terms.version = by.current.format >= 7 ? by.version() : 0;
-  mail::inner_origin own{
-      {by.effects->of, static_cast<std::uint32_t>(std::ranges::count(asked, to))},
-      std::move(terms)};
-  asked.push_back(to);
-  const auto ask = [&] {
-    return request_or_defer(by, **port, *what, own, types)
-        .value_or(fail_publicly(errc::outcome_unknown, "the attempt has ended before the reply"));
-  };
-  auto got = ask();
-  // A purge empties the answers that are not read yet. The journal still has the whole outcome.
-  if (!got && (is_reply_lost(got.error().code) || got.error().detail.empty()))
-    got = ask();
-  if (got || had_no_effect(got.error().code))
-    return got;
-  return end_attempt(mail::ending::crashed,
-                     {got.error().code,
-                      "its request to " + to + " has an unknown outcome: " + got.error().detail});
-}
-
-/// Returns the result that an earlier attempt has stored under `key`. An attempt that cannot find
-/// that out is deferred, and gets the error.
-[[nodiscard]] inline call_result earlier_result(serving_state& by, call_port& port,
-                                                const std::string& key,
-                                                const call_port::patience& how) {
-  auto& own = by.current;
-  if (!own.journal.may_replay())
-    return {};
-  const query asked{encode_query<mailboxes>(mail::read_observation{own.id, key}),
-                    consistency::session, own.read_at};
-  const auto got
-      = port.query_machine(port.route(), asked, how)
-            .value_or(fail_publicly(errc::stopped, "the attempt has ended before the reply"))
-            .and_then(decode_reply<mail::read_observation>);
-  if (got)
-    return own.journal.replay(*got);
-  by.effects->again = mail::retry_terms::cut_short(std::chrono::seconds{1});
-  by.decide(mail::ending::crashed, got.error().detail);
-  return tl::unexpected{got.error()};
-}
-
-/// Calls `ask(call_port&, patience)` in a blocking handler, unless an earlier attempt has done so.
-template <class Ask>
-[[nodiscard]] expected<bytes> query_with_port(serving_state& by, const std::string& target,
-                                              const bytes& what, Ask ask) {
-  return port_for(by, "query").and_then([&](const std::shared_ptr<call_port>& port) {
-    const call_port::patience how{by.link->calls->stop_token(*by.link)};
-    const auto afresh = [&] {
-      return ask(*port, how)
-          .value_or(fail_publicly(errc::stopped, "the attempt has ended before the reply"));
-    };
-    auto key = by.current.journal.key_for(target, what);
-    auto earlier = earlier_result(by, *port, key, how);
-    auto got = earlier ? std::move(*earlier) : afresh();
-    by.current.journal.note(std::move(key), got, by.current.format);
-    return got;
+UNDERSTUDY_SEAM void serving_state::send_request(const mail::letter& what, mail::inner_origin by,
+                                                 const kind_outline* types, call_port::taker then) {
+  const auto port = port_for(then);
+  if (!port)
+    return decide(mail::ending::crashed, "the attempt of " + link->name + " has ended");
+  const std::weak_ptr open
+      = current.calling.waits.emplace_back(link->calls->begin_wait(*link, what, !is_task()));
+  port->request(what, std::move(by), types, [open, then = std::move(then)](expected<bytes> got) {
+    if (const auto wait = open.lock()) // a handler that hangs from now on has failed
+      wait->end();
+    then(std::move(got));
   });
 }
 
-UNDERSTUDY_SEAM expected<bytes> serving_state::request(std::string_view to,
-                                                       const kind_request& what,
-                                                       const kind_outline& types,
-                                                       const request_options& how) {
+UNDERSTUDY_SEAM void serving_state::ask_mailboxes(understudy::query what, call_port::taker then) {
+  if (const auto port = port_for(then))
+    port->query_machine(port->route(), std::move(what), std::move(then));
+}
+
+UNDERSTUDY_SEAM void serving_state::end_attempt(decided_end why, std::optional<interval> pause) {
+  if (pause)
+    effects->again = mail::retry_terms::cut_short(*pause);
+  decide(why.how, why.reason);
+}
+
+UNDERSTUDY_SEAM void serving_state::begin_calls(attempt_calls::poster post) {
+  current.calling.calls = std::make_shared<attempt_calls>(
+      static_cast<attempt_calls::owner&>(*this),
+      attempt_calls::terms{effects->of, current.id, mail::run_terms::of(link->number.value).number,
+                           version(), current.format, current.read_at},
+      std::move(post));
+}
+
+UNDERSTUDY_SEAM expected<void> serving_state::prepare_call(const std::string& function,
+                                                           bool waits) {
+  if (waits ? !current.stop.stop_possible() : !is_task()) {
+    const auto why
+        = waits ? "me." + function
+                      + " waits, so it needs a blocking handler: list the message in `using "
+                        "blocking = commands<...>`, or wrap the handler in structures::blocking. "
+                        "A task awaits me.async_"
+                      + function
+                : "me.async_" + function + " needs a handler that returns an understudy::task";
+    if (effects_of(function))
+      decide(mail::ending::too_large, why);
+    return fail(errc::rejected, why);
+  }
+  if (auto& own = current.calling; !own.calls) {
+    own.inbox = std::make_shared<call_inbox>();
+    begin_calls([weak = std::weak_ptr{own.inbox}](std::function<void()> task) {
+      if (const auto inbox = weak.lock())
+        inbox->add(std::move(task));
+    });
+  }
+  return {};
+}
+
+// -- blocking handlers ----------------------------------------------------------------------------
+
+/// The last thread that could run the target of its request is deferred, unless its reply is quick.
+/// The next attempt finds the request by its key.
+UNDERSTUDY_SEAM handler_context::call serving_state::wait_for(call open, bool waits,
+                                                              const mail::address& target) {
+  constexpr interval time_per_try = std::chrono::milliseconds{100};
+  auto& own = current.calling;
+  while (waits && !open->is_done) {
+    const bool fills_pool = !target.empty() && !own.waits.empty() && own.waits.back()->fills_pool;
+    call_port::patience how{link->calls->stop_token(*link), duration_max, target};
+    if (fills_pool) // a first attempt rarely has a stored reply
+      how.limit = time_per_try * static_cast<int>(std::min<std::uint64_t>(current.tries - 1, 100));
+    if (const auto port = link->calls->port.lock(); !port || !port->wait(*own.inbox, how)) {
+      const std::string why = "the attempt has ended before the reply";
+      own.waits.clear();
+      end_attempt({mail::ending::crashed, why},
+                  fills_pool ? std::optional{interval{0}} : std::nullopt);
+      return attempt_calls::failed(
+          public_failure(target.empty() ? errc::stopped : errc::outcome_unknown, why));
+    }
+    own.inbox->run();
+  }
+  return open;
+}
+
+// -- tasks ----------------------------------------------------------------------------------------
+
+UNDERSTUDY_SEAM void serving_state::take_task(task<> handler) {
+  current.calling.stop = {};
+  // A callback of the application can outlive the actor system, so it must not keep this actor.
+  begin_calls([weak = caf::weak_actor_ptr{self->ctrl()}](std::function<void()> run) {
+    if (const auto actor = weak.lock())
+      post_from_outside(actor, actor_task{std::move(run)});
+  });
+  current.calling.calls->adopt(std::move(handler));
+}
+
+UNDERSTUDY_SEAM void serving_state::run_task(std::function<void()> end) {
+  current.calling.end_task = std::move(end);
+  on_result();
+}
+
+UNDERSTUDY_SEAM void serving_state::on_result() {
+  if (!is_task())
+    return;
+  const bool has_ended = (key_demand{*link, false}, current.calling.calls->resume());
+  if (!std::exchange(current.calling.has_begun, true))
+    on_return(!has_ended);
+  if (!has_ended)
+    return;
+  const auto thrown = drop_task();
+  const auto end = std::exchange(current.calling, {}).end_task;
+  try {
+    if (thrown && !current.decided)
+      std::rethrow_exception(thrown);
+  } catch (const refusal& refused) {
+    current.error = as_caf_error(refused.why());
+  }
+  end();
+}
+
+UNDERSTUDY_SEAM std::exception_ptr serving_state::drop_task() {
+  if (!is_task())
+    return nullptr;
+  auto& own = current.calling;
+  if (!own.calls->has_returned())
+    own.stop.request_stop();
+  return own.calls->drop_handler();
+}
+
+// -- the calls of `me` ----------------------------------------------------------------------------
+
+UNDERSTUDY_SEAM handler_context::call
+serving_state::request(std::string_view to, const kind_request& what, const kind_outline& types,
+                       const request_options& how, bool waits) {
+  if (auto good = prepare_call("request", waits); !good)
+    return attempt_calls::failed(std::move(good.error()));
   const auto older = as_in_use(what.fields, false, version());
   auto sent = what;
   sent.fields = older ? older->view() : what.fields;
-  return request_in_handler(*this, try_letter(to, sent), types,
-                            {.may_stay = how.may_stay, .limit = how.limit});
+  return wait_for(current.calling.calls->request(try_letter(to, sent), &types,
+                                                 {.may_stay = how.may_stay, .limit = how.limit}),
+                  waits, address_for(what, to));
 }
 
-UNDERSTUDY_SEAM void serving_state::reject_reply(const failure& why) {
-  decide(mail::ending::crashed, current.asked.back() + ": " + why.detail);
-}
-
-UNDERSTUDY_SEAM expected<bytes> serving_state::query(std::string_view of, const kind_request& what,
-                                                     const kind_outline& types,
-                                                     understudy::detail::state_answerer answer,
-                                                     const read_options& how) {
-  auto asked = try_query(of, {what, &types, answer}, how);
+UNDERSTUDY_SEAM handler_context::call
+serving_state::query(std::string_view of, const kind_request& what, const kind_outline& types,
+                     understudy::detail::state_answerer answer, const read_options& how,
+                     bool waits) {
+  const auto asked = prepare_call("query", waits).and_then([&] {
+    return try_query(of, {what, &types, answer}, how);
+  });
   if (!asked)
-    return tl::unexpected{std::move(asked.error())};
-  return query_with_port(*this, asked->to, asked->asked.body,
-                         [&](call_port& port, const call_port::patience& wait) {
-                           return port.query_name(std::move(*asked), wait);
-                         });
+    return attempt_calls::failed(asked.error());
+  const auto ask = [this, own = *asked](call_port::taker then) {
+    if (const auto port = port_for(then))
+      port->query_name(own, link->calls->stop_token(*link), std::move(then));
+  };
+  return wait_for(current.calling.calls->query(asked->to, asked->asked.body, ask), waits);
 }
 
-UNDERSTUDY_SEAM expected<bytes>
-serving_state::query(std::uint16_t member, const machine_request& what, const read_options& how) {
+UNDERSTUDY_SEAM handler_context::call serving_state::query(std::uint16_t member,
+                                                           const machine_request& what,
+                                                           const read_options& how, bool waits) {
   const auto older = as_in_use(what.fields, true);
   const auto encode = [&] { return what.encode(older ? older->get() : what.fields.at).value(); };
-  auto asked = understudy::detail::query_with(how, encode);
+  const auto asked = prepare_call("query", waits).and_then([&] {
+    return understudy::detail::query_with(how, encode);
+  });
   if (!asked)
-    return tl::unexpected{std::move(asked.error())};
-  return query_with_port(*this, std::to_string(member), std::get<understudy::query>(*asked).body,
-                         [&](call_port& port, const call_port::patience& wait) {
-                           return port.query_machine(member, std::move(asked), wait);
-                         });
+    return attempt_calls::failed(asked.error());
+  const auto ask = [this, member, asked](call_port::taker then) {
+    if (const auto port = port_for(then))
+      port->query_machine(member, asked, std::move(then));
+  };
+  return wait_for(current.calling.calls->query(std::to_string(member),
+                                               std::get<understudy::query>(*asked).body, ask),
+                  waits);
+}
+
+UNDERSTUDY_SEAM understudy::detail::value_taker serving_state::callback(const call& waiting) {
+  return prepare_call("call", false) ? current.calling.calls->callback(waiting) : nullptr;
 }
 
 } // namespace understudy::structures::detail

@@ -24,7 +24,7 @@ struct handler_row {
   /// Runs the handler, and passes its reply to `own`. `shared` has the host's objects.
   void (*call)(handler_context& own, void* state, void* message, void* const* shared) = nullptr;
   bool blocks = false;
-  bool may_wait = false; ///< its type of result allows a promise
+  bool may_wait = false; ///< its type of result allows a promise, or is a task
 };
 
 /// A `Value` converts to `Reply`, which may change the number. CAF does that silently.
@@ -77,6 +77,10 @@ template <class Result>
 concept gives_no_reply
     = std::is_void_v<Result> || std::same_as<Result, understudy::detail::deferred_reply>;
 
+/// The type that a handler gives at its end.
+template <class Result> struct final_result : std::type_identity<Result> {};
+template <class T> struct final_result<task<T>> : std::type_identity<T> {};
+
 template <class Result, class Reply>
 concept gives_reply
     = understudy::detail::caf_result<Result>
@@ -88,28 +92,46 @@ template <class Result, class Reply>
 concept hides_error
     = understudy::detail::any_expected<Result> && !understudy::detail::any_expected<Reply>;
 
+/// Passes the result of a handler to `own`.
+template <class Reply, class Given>
+void give_result([[maybe_unused]] handler_context& own, [[maybe_unused]] Given&& given) {
+  using result = std::remove_cvref_t<Given>;
+  if constexpr (understudy::detail::caf_result<result>)
+    caf_results<true, Reply>::take(own, std::forward<Given>(given));
+  else if constexpr (may_narrow<Reply, result>)
+    own.take_reply(wire::detail::view_of(narrow_reply<Reply>(given, own)));
+  else if constexpr (std::same_as<result, Reply>)
+    own.take_reply(wire::detail::view_of(given));
+  else if constexpr (!gives_no_reply<result>)
+    own.take_reply(wire::detail::view_of(Reply{std::forward<Given>(given)}));
+}
+
 template <class K, class M, class Shared, class Positions> struct member_call;
 template <class K, class M, class... Shared, std::size_t... Positions>
 struct member_call<K, M, type_list<Shared...>, std::index_sequence<Positions...>> {
-  static void call([[maybe_unused]] handler_context& own, void* state, void* message,
+  using result = member_result<K, M, Shared...>;
+
+  static void call(handler_context& own, void* state, void* message,
                    [[maybe_unused]] void* const* shared) {
-    using result = member_result<K, M, Shared...>;
-    using reply = reply_of<K, M>;
-    const named<K> me{own};
-    const auto run = [&]() -> decltype(auto) {
-      return call_member(*static_cast<K*>(state), *static_cast<M*>(message), me,
-                         *static_cast<Shared*>(shared[Positions])...);
-    };
-    if constexpr (understudy::detail::caf_result<result>)
-      caf_results<true, reply>::take(own, run());
-    else if constexpr (gives_no_reply<result>)
-      static_cast<void>(run());
-    else if constexpr (may_narrow<reply, result>)
-      own.take_reply(wire::detail::view_of(narrow_reply<reply>(run(), own)));
-    else if constexpr (std::same_as<result, reply>)
-      own.take_reply(wire::detail::view_of(run()));
+    auto& kind = *static_cast<K*>(state);
+    auto& what = *static_cast<M*>(message);
+    if constexpr (understudy::detail::is_task<result>)
+      own.take_task(run(own, kind, what, *static_cast<Shared*>(shared[Positions])...));
+    else if constexpr (std::is_void_v<result>)
+      call_member(kind, what, named<K>{own}, *static_cast<Shared*>(shared[Positions])...);
     else
-      own.take_reply(wire::detail::view_of(reply{run()}));
+      give_result<reply_of<K, M>>(
+          own, call_member(kind, what, named<K>{own}, *static_cast<Shared*>(shared[Positions])...));
+  }
+
+  /// Its frame keeps `me` for the handler. The actor keeps the other arguments.
+  static task<> run(handler_context& own, K& kind, M& what, Shared&... shared) {
+    const named<K> me{own};
+    auto handler = call_member(kind, what, me, shared...);
+    if constexpr (std::is_void_v<typename result::value_type>)
+      co_await handler;
+    else
+      give_result<reply_of<K, M>>(own, co_await handler);
   }
 };
 
@@ -126,14 +148,29 @@ template <class K, class M, class... Shared>
 concept has_member = handles_with<K, M, Shared...> || handles_with<K, M> || handles_alone<K, M>;
 
 template <class K, class M, class... Shared>
+using member_reply = final_result<member_result<K, M, Shared...>>::type;
+
+template <class K, class M>
+concept listed_as_blocking
+    = understudy::detail::list_traits<typename K::blocking>::template count<M> == 1;
+
+template <class K, class M, class... Shared>
+concept blocks_in_task
+    = listed_as_blocking<K, M> && understudy::detail::is_task<member_result<K, M, Shared...>>;
+
+template <class K, class M, class... Shared>
 concept fits_member
-    = has_member<K, M, Shared...> && gives_reply<member_result<K, M, Shared...>, reply_of<K, M>>
-      && !hides_error<member_result<K, M, Shared...>, reply_of<K, M>>;
+    = has_member<K, M, Shared...> && gives_reply<member_reply<K, M, Shared...>, reply_of<K, M>>
+      && !hides_error<member_reply<K, M, Shared...>, reply_of<K, M>>
+      && !blocks_in_task<K, M, Shared...>;
 
 template <class K, class M, class... Shared> void assert_member() {
   using understudy::detail::handler_result;
   if constexpr (has_member<K, M, Shared...>) {
-    if constexpr (hides_error<member_result<K, M, Shared...>, reply_of<K, M>>)
+    if constexpr (blocks_in_task<K, M, Shared...>)
+      static_assert(never<M>, "a handler that returns a task has no thread of its own: remove its "
+                              "message from `blocking`");
+    else if constexpr (hides_error<member_reply<K, M, Shared...>, reply_of<K, M>>)
       static_assert(never<M>, "the handler returns an `expected`: return the plain value, and end "
                               "with understudy::refuse(reason) in place of the error");
     else
@@ -152,10 +189,6 @@ template <class K, class M, class... Shared> void assert_member() {
   }
 }
 
-template <class K, class M>
-concept listed_as_blocking
-    = understudy::detail::list_traits<typename K::blocking>::template count<M> == 1;
-
 template <class K, class M, class... Shared> consteval handler_row member_row() {
   if constexpr (understudy::detail::is_retired<M>)
     return {};
@@ -164,7 +197,8 @@ template <class K, class M, class... Shared> consteval handler_row member_row() 
   else
     return {member_call<K, M, type_list<Shared...>, std::index_sequence_for<Shared...>>::call,
             listed_as_blocking<K, M>,
-            understudy::detail::caf_result<member_result<K, M, Shared...>>};
+            understudy::detail::caf_result<member_result<K, M, Shared...>>
+                || understudy::detail::is_task<member_result<K, M, Shared...>>};
 }
 
 } // namespace understudy::structures::detail

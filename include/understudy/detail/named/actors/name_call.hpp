@@ -33,7 +33,7 @@ class shared_sender;
 sender_at(caf::actor_system& system, const node_body& at, std::optional<std::uint16_t> member);
 
 [[nodiscard]] UNDERSTUDY_SEAM expected<mail::letter>
-try_letter(std::string_view name, const kind_request& what, interval delay = {},
+try_letter(std::string_view name, const kind_request& what, delay_or_date when = {},
            std::optional<std::string_view> key = {});
 
 struct kind_query {
@@ -58,7 +58,7 @@ using answer_taker = std::move_only_function<void(const expected<bytes>&)>;
 using name_call = std::move_only_function<void(answer_taker)>;
 
 struct message_terms {
-  interval delay{0};
+  delay_or_date when = {};
   bool wants_answer = false;
   std::optional<std::string_view> key = {};
 };

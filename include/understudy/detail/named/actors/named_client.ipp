@@ -208,12 +208,13 @@ inline void ask_name(shared_sender& by, expected<name_query> what, interval time
 }
 
 UNDERSTUDY_SEAM expected<mail::letter> try_letter(std::string_view name, const kind_request& what,
-                                                  interval delay, idempotency_key key) {
+                                                  delay_or_date when, idempotency_key key) {
   if (key && key->empty())
     return fail_publicly(errc::rejected, "the idempotency key is empty");
   try {
     wire::detail::check_whole(what.fields);
-    return encode_letter(name, what, valid_delay(delay), wire::item_order::sorted);
+    return encode_letter(name, what, valid_delay(when.delay()), wire::item_order::sorted,
+                         when.date());
   } catch (const std::exception& e) {
     return tl::unexpected{understudy::detail::partly_public(
         errc::rejected, "the message cannot be encoded", std::string{": "} + e.what())};
@@ -248,7 +249,7 @@ UNDERSTUDY_SEAM expected<name_query> try_query(std::string_view name, const kind
 UNDERSTUDY_SEAM name_call message_call(const std::shared_ptr<shared_sender>& by, interval timeout,
                                        std::string_view name, const kind_request& what,
                                        const kind_outline& types, const message_terms& terms) {
-  return [by, timeout, letter = try_letter(name, what, terms.delay, terms.key), &types,
+  return [by, timeout, letter = try_letter(name, what, terms.when, terms.key), &types,
           wants_answer = terms.wants_answer,
           key = std::string{terms.key.value_or("")}](answer_taker then) mutable {
     send_letter(*by, std::move(letter), wants_answer, timeout, copyable(std::move(then)),

@@ -6,6 +6,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/core/task.hpp>
 #include <understudy/detail/runtime/api/call_slot.hpp>
 #include <understudy/machine.hpp>
 
@@ -29,6 +30,14 @@ template <class Reply> [[nodiscard]] expected<Reply> read_answer(const expected<
   auto value = read_reply<Reply>(got);
   if (got && !value)
     value.error() = understudy::detail::unreadable_reply(std::move(value.error()), true);
+  return value;
+}
+
+/// Decodes the reply to a call of a handler. A request whose reply is unreadable fails the attempt.
+template <class Reply, auto Read>
+[[nodiscard]] expected<Reply> read_call(understudy::detail::open_call& of) {
+  auto value = Read(of.reply);
+  of.note_read(of.reply && !value ? &value.error() : nullptr);
   return value;
 }
 

@@ -58,7 +58,12 @@ public:
     if (!link->is_held())
       return {};
     link->clock.enter(clock().now());
-    set_exception_handler([this](std::exception_ptr& thrown) { return error_for(thrown); });
+    set_exception_handler([this](std::exception_ptr& thrown) {
+      auto why = error_for(thrown);
+      if (state_ && state_->effects && state_->effects->again.needs_calendar)
+        state_->conclude(); // `me.now()` in a callback of CAF counts no failure
+      return why;
+    });
     state_ = std::make_shared<serving_state>(*kind_, *this, link, version_,
                                              std::exchange(stored_, std::nullopt));
     auto handlers = kind_->long_form ? kind_->long_form->make(*state_)
@@ -78,6 +83,8 @@ public:
 
   void on_exit() override {
     if (state_) {
+      state_->drop_task();
+      state_->current.calling = {}; // a late result then finds nothing
       state_->blocked.reset();      // its handler has a copy of `me`
       state_->has_behavior = false; // such a copy can outlive this actor
     }

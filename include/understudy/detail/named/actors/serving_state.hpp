@@ -10,15 +10,17 @@
 #include <understudy/detail/base/wire/any_value.hpp>
 #include <understudy/detail/named/actors/handler_context.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
+#include <understudy/detail/named/actors/open_calls.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/submission.hpp>
-#include <understudy/detail/named/sender/attempt_journal.hpp>
+#include <understudy/detail/named/sender/attempt_calls.hpp>
 #include <understudy/detail/runtime/api/mistakes.hpp>
 #include <understudy/named/hosted_kind.hpp>
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -36,10 +38,16 @@ namespace understudy::structures::detail {
   return why == caf::error{} ? "the actor has quit" : understudy::detail::error_text(why);
 }
 
-/// The end of an attempt, whatever its handler returns.
-struct decided_end {
-  mail::ending how;
-  std::string reason;
+using understudy::detail::decided_end;
+
+/// The calls of a task or of a blocking handler.
+struct calling_handler {
+  std::shared_ptr<attempt_calls> calls = nullptr;
+  std::shared_ptr<call_inbox> inbox = nullptr; ///< only of a blocking handler
+  std::vector<std::shared_ptr<open_wait>> waits = {};
+  std::stop_source stop{std::nostopstate}; ///< only of a task
+  std::function<void()> end_task = {};     ///< ends the message. It keeps the handler's arguments
+  bool has_begun = false;
 };
 
 /// All fields are empty between two messages.
@@ -53,15 +61,16 @@ struct open_message {
   log_index read_at = {};   ///< as in `mail::timed_work`
   std::string mistake = {}; ///< the reason to set the message aside
   submissions submitted = {};
-  std::stop_token stop = {};             ///< of a blocking handler
-  std::vector<mail::address> asked = {}; ///< the target of each request
-  attempt_journal journal = {};
+  std::stop_token stop = {}; ///< of a blocking handler
+  calling_handler calling = {};
   std::optional<decided_end> decided = {};
   std::string caller = {};
   std::uint32_t version = 0; ///< as in `mail::timed_work`
   std::size_t tag = 0;
   bytes reply = {};
   std::optional<caf::error> error = {}; ///< that a member function has returned
+  std::optional<failure> declined = {};
+  interval time{0}; ///< as in `mail::timed_work`
 };
 
 /// The followers of the message that the host has given the actor.
@@ -99,6 +108,7 @@ private:
 
 /// Only the actor of the name uses this object. An exception of the kind's code ends that actor.
 class serving_state final : public handler_context,
+                            private attempt_calls::owner,
                             public std::enable_shared_from_this<serving_state> {
 public:
   /// `kind` must outlive the actor `owner`.
@@ -124,6 +134,12 @@ public:
   /// request has not come from the mailbox.
   [[nodiscard]] bool block_request(std::function<caf::message()> run);
 
+  /// Acts as `block_request`, for a handler that returns a task. That task sets `result`.
+  [[nodiscard]] bool await_request(task<> handler, std::shared_ptr<caf::message> result);
+
+  /// Destroys the frame of a task, which has a copy of `me`. Returns its exception.
+  std::exception_ptr drop_task();
+
   /// Ends the open message with the result of its handler.
   void conclude();
 
@@ -135,27 +151,30 @@ public:
   [[nodiscard]] std::shared_ptr<handler_context> share() override;
   /// Outside of a message, it remembers the state, and looks for a change after the running task.
   [[nodiscard]] void* state() override;
-  void send(std::string_view to, const kind_request& what, interval delay) override;
-  [[nodiscard]] expected<bytes> request(std::string_view to, const kind_request& what,
-                                        const kind_outline& types,
-                                        const request_options& how) override;
-  void reject_reply(const failure& why) override;
-  [[nodiscard]] expected<bytes> query(std::string_view of, const kind_request& what,
-                                      const kind_outline& types,
-                                      understudy::detail::state_answerer answer,
-                                      const read_options& how) override;
-  [[nodiscard]] expected<bytes> query(std::uint16_t member, const machine_request& what,
-                                      const read_options& how) override;
+  void send(std::string_view to, const kind_request& what, delay_or_date when) override;
+  [[nodiscard]] call request(std::string_view to, const kind_request& what,
+                             const kind_outline& types, const request_options& how,
+                             bool waits) override;
+  [[nodiscard]] call query(std::string_view of, const kind_request& what, const kind_outline& types,
+                           understudy::detail::state_answerer answer, const read_options& how,
+                           bool waits) override;
+  [[nodiscard]] call query(std::uint16_t member, const machine_request& what,
+                           const read_options& how, bool waits) override;
+  [[nodiscard]] understudy::detail::value_taker callback(const call& waiting) override;
   void submit(const machine_request& what, const std::type_info* lasting,
               bool must_be_met) override;
-  void set_timer(std::string_view key, const kind_request& what, interval delay) override;
+  void set_timer(std::string_view key, const kind_request& what, delay_or_date when) override;
   /// An earlier cancellation stays, because it restarts the period.
   void set_periodic_timer(std::string_view key, const kind_request& what, interval period,
                           interval first) override;
   void cancel_timer(std::string_view key) override;
   void erase() override;
   void retry_later(interval pause) override;
-  [[nodiscard]] std::stop_token stop_token() const override { return current.stop; }
+  void decline(std::string_view text, std::string_view code, refusal_status status) override;
+  [[nodiscard]] std::stop_token stop_token() const override {
+    return is_task() ? current.calling.stop.get_token() : current.stop;
+  }
+  [[nodiscard]] calendar_time now() override;
   [[nodiscard]] interval age() const override { return current.age; }
   [[nodiscard]] std::uint64_t tries() const override { return current.tries; }
   [[nodiscard]] std::string caller() const override { return current.caller; }
@@ -167,6 +186,7 @@ public:
   [[nodiscard]] std::uint32_t version() const override {
     return current.version > 0 ? current.version : version_;
   }
+  void take_task(task<> handler) override;
   void take_reply(value_view reply) override;
   void reject_narrowed(const std::string& from, const std::string& to) override;
 
@@ -178,6 +198,29 @@ public:
   bool has_behavior = false;
 
 private:
+  // -- calls: see handler_calls.ipp ---------------------------------------------------------------
+
+  void send_request(const mail::letter& what, mail::inner_origin by, const kind_outline* types,
+                    call_port::taker then) override;
+  void ask_mailboxes(understudy::query what, call_port::taker then) override;
+  void end_attempt(decided_end why, std::optional<interval> pause) override;
+  [[nodiscard]] const std::optional<decided_end>& decision() const override {
+    return current.decided;
+  }
+  void on_result() override;
+
+  [[nodiscard]] bool is_task() const { return current.calling.stop.stop_possible(); }
+  void begin_calls(attempt_calls::poster post);
+  /// Fails, and sets the message aside, unless its handler may make such a call.
+  [[nodiscard]] expected<void> prepare_call(const std::string& function, bool waits);
+  /// Returns null, and passes an error to `then`, if the host has ended the attempt.
+  [[nodiscard]] std::shared_ptr<call_port> port_for(const call_port::taker& then) const;
+  [[nodiscard]] call wait_for(call open, bool waits, const mail::address& target = {});
+  /// `end` follows the end of the task.
+  void run_task(std::function<void()> end);
+
+  // -- messages -----------------------------------------------------------------------------------
+
   /// Returns `value` with the initial values in the fields that are not yet in use, or none if it
   /// can stay. A value that `leaves` the kinds is a reply or a command. Fields after `last` are
   /// reset too.
@@ -190,7 +233,7 @@ private:
 
   void await_switch(const wire::detail::codec* type, std::uint32_t in_use);
   void reset_later_fields();
-  [[nodiscard]] mail::letter letter(std::string_view to, kind_request what, interval delay);
+  [[nodiscard]] mail::letter letter(std::string_view to, kind_request what, delay_or_date when);
 
   /// Replaces the earlier changes of that timer.
   void change_timer(const std::string& function, mail::timer_change what);

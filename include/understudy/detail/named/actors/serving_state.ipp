@@ -143,11 +143,12 @@ UNDERSTUDY_SEAM mail::timed_result* serving_state::effects_of(const std::string&
 }
 
 UNDERSTUDY_SEAM mail::letter serving_state::letter(std::string_view to, kind_request what,
-                                                   interval delay) {
+                                                   delay_or_date when) {
   wire::detail::check_whole(what.fields);
   const auto older = as_in_use(what.fields, false);
   what.fields = older ? older->view() : what.fields;
-  return encode_letter(to, what, valid_delay(delay), wire::item_order::of_container);
+  return encode_letter(to, what, valid_delay(when.delay()), wire::item_order::of_container,
+                       when.date());
 }
 
 UNDERSTUDY_SEAM void serving_state::change_timer(const std::string& function,
@@ -159,8 +160,9 @@ UNDERSTUDY_SEAM void serving_state::change_timer(const std::string& function,
 }
 
 UNDERSTUDY_SEAM void serving_state::set_timer(std::string_view key, const kind_request& what,
-                                              interval delay) {
-  change_timer("set_timer", {std::string{key}, letter(name(), what, {}).body, valid_delay(delay)});
+                                              delay_or_date when) {
+  auto made = letter(name(), what, when);
+  change_timer("set_timer", {std::string{key}, std::move(made.body), made.delay, {}, made.date});
 }
 
 UNDERSTUDY_SEAM void serving_state::set_periodic_timer(std::string_view key,
@@ -182,8 +184,8 @@ UNDERSTUDY_SEAM void serving_state::cancel_timer(std::string_view key) {
 }
 
 UNDERSTUDY_SEAM void serving_state::send(std::string_view to, const kind_request& what,
-                                         interval delay) {
-  auto made = letter(to, what, delay);
+                                         delay_or_date when) {
+  auto made = letter(to, what, when);
   if (mail::lacks_name(made.to))
     decide(mail::ending::refused, mail::empty_name_text(made.to));
   if (auto* all = effects_of("send"))
@@ -210,6 +212,23 @@ UNDERSTUDY_SEAM void serving_state::erase() {
 UNDERSTUDY_SEAM void serving_state::retry_later(interval pause) {
   if (auto* all = effects_of("retry_later"))
     all->again = {.pause = pause, .is_deferral = true};
+}
+
+UNDERSTUDY_SEAM void serving_state::decline(std::string_view text, std::string_view code,
+                                            refusal_status status) {
+  if (!effects_of("decline"))
+    return;
+  current.declined = public_failure(errc::declined, std::string{text});
+  current.declined->application_code = understudy::detail::plain_code(code);
+  current.declined->status = status;
+}
+
+UNDERSTUDY_SEAM calendar_time serving_state::now() {
+  if (current.time != interval{0} || !effects_of("now"))
+    return calendar_time{current.time};
+  end_attempt({mail::ending::crashed, "the calendar is not known yet"}, interval{0});
+  effects->again.needs_calendar = true;
+  throw refusal{understudy::detail::deferred_reply::error()};
 }
 
 UNDERSTUDY_SEAM std::string serving_state::message_key() {
@@ -271,6 +290,20 @@ UNDERSTUDY_SEAM bool serving_state::block_request(std::function<caf::message()> 
   return true;
 }
 
+UNDERSTUDY_SEAM bool serving_state::await_request(task<> handler,
+                                                  std::shared_ptr<caf::message> result) {
+  if (!effects || blocked || is_task() || self->current_sender() != self->ctrl())
+    return false;
+  take_task(std::move(handler));
+  run_task([this, result = std::move(result), reply = self->make_response_promise()]() mutable {
+    if (current.decided)
+      current.error = as_caf_error({errc::rejected, current.decided->reason});
+    const auto why = std::exchange(current.error, std::nullopt);
+    reply.deliver(why ? caf::make_message(*why) : std::move(*result));
+  });
+  return true;
+}
+
 UNDERSTUDY_SEAM void serving_state::conclude() {
   if (const auto why = std::exchange(current.error, std::nullopt))
     return on_error(*why);
@@ -292,7 +325,10 @@ UNDERSTUDY_SEAM void serving_state::conclude() {
   } else if (auto now = save(); now.data != stored_.data) {
     effects->state = stored_ = std::move(now);
   }
-  effects->reply = std::move(current.reply);
+  if (current.declined)
+    effects->reason = wire::encode_reason(mail::with_cut_texts(*current.declined));
+  else
+    effects->reply = std::move(current.reply);
   report(std::move(*effects));
 }
 
@@ -326,12 +362,17 @@ UNDERSTUDY_SEAM void serving_state::on_error(const caf::error& why) {
     return end_with(mail::ending::crashed, reason_of(why));
   // The handler has chosen this error for its caller. Only its private part stays private.
   const auto given = as_failure(why);
+  if (current.declined && given.cause == cause::early_end)
+    return conclude();
   end_with(mail::ending::refused,
            understudy::detail::published({errc::rejected,
                                           reason_of(why),
                                           {},
                                           understudy::detail::plain_code(given.application_code),
-                                          given.public_text}));
+                                          given.public_text,
+                                          {},
+                                          0,
+                                          given.status}));
 }
 
 // -- runs -----------------------------------------------------------------------------------------
@@ -366,6 +407,9 @@ UNDERSTUDY_SEAM void serving_state::deliver(const bytes& message) {
     return handler.call(*this, value_.get(), got->fields.get(), nullptr);
   if (!handler.blocks) {
     call_member(handler, got->fields.get());
+    if (is_task())
+      return run_task([this, kept = std::make_shared<wire::detail::any_value>(
+                                 std::move(got->fields))] { conclude(); });
     on_return(false);
     return conclude();
   }
@@ -399,6 +443,7 @@ UNDERSTUDY_SEAM void serving_state::begin(const mail::timed_work& what, instant 
              what.read_at};
   current.caller = what.caller;
   current.version = what.version;
+  current.time = what.time;
   effects = mail::timed_result{{what.of}};
   effects->again = mail::retry_terms::of_run(link->number.value);
   link->type.store(type_in(*link->type_names, what), std::memory_order_relaxed);

@@ -17,6 +17,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,10 +33,11 @@ class running_bench final : public untyped_bench,
 public:
   running_bench(std::unique_ptr<machine_port> machine, member_route boxes,
                 const testing::bench_options& options)
-      : log_{std::move(machine)}, context_{actors_.get(), {log_, boxes}, options} {}
+      : log_{std::move(machine), options.date}, context_{actors_.get(), {log_, boxes}, options} {}
 
   caf::actor_system& system() override { return actors_.get(); }
   [[nodiscard]] log_time now() const override { return log_.now(); }
+  [[nodiscard]] calendar_time date() const override { return log_.date(); }
   [[nodiscard]] const std::vector<std::string>& warnings() const override {
     return context_.warnings;
   }
@@ -100,6 +102,14 @@ public:
     while (settle() && actors_.now() < end)
       move_time(end);
     return log_.health();
+  }
+
+  expected<void> outage(interval length) override {
+    if (auto bad = check_duration("the length of the outage", length))
+      return fail(errc::invalid_option, std::move(*bad));
+    settle();
+    log_.advance_calendar(length);
+    return settle();
   }
 
   expected<reply> call(member_route to, expected<request_body> what) override {
@@ -177,36 +187,35 @@ private:
   /// Maximum number of handlers that wait for each other, because all share one stack.
   static constexpr std::size_t waits_max = 100;
 
-  // -- the calls of blocking handlers -------------------------------------------------------------
+  // -- the calls of handlers ----------------------------------------------------------------------
 
   [[nodiscard]] member_route route() const override { return context_.boxes.route; }
 
-  call_result request(mail::letter what, mail::inner_origin by,
-                      const understudy::detail::kind_outline&, const patience& how) override {
-    return await_in_handler(what.to, how, [&](const result_taker<bytes>& then) {
-      sender_.add_inner(what, std::move(by), end_of_wait(actors_.now(), how.limit), then);
-    });
+  void request(mail::letter what, mail::inner_origin by, const kind_outline*, taker then) override {
+    const auto open = context_.tasks.note_request(by.of.name, what.to);
+    sender_.add_inner(
+        std::move(what), std::move(by), end_of_wait(actors_.now(), duration_max),
+        [open, then = std::move(then)](expected<bytes> got) { then(std::move(got)); });
   }
 
-  call_result query_name(name_query what, const patience& how) override {
-    return await_in_handler({}, how, [&](auto then) { begin_read(std::move(what), then); });
+  void query_name(name_query what, const std::stop_token&, taker then) override {
+    begin_read(std::move(what), std::move(then));
   }
 
-  call_result query_machine(member_route to, expected<request_body> what,
-                            const patience&) override {
-    return bench_target{log_, to}.run(std::move(what)).map(&reply::body);
+  void query_machine(member_route to, expected<request_body> what, taker then) override {
+    then(bench_target{log_, to}.run(std::move(what)).map(&reply::body));
   }
 
-  template <class Begin>
-  [[nodiscard]] call_result await_in_handler(const mail::address& target, const patience& how,
-                                             Begin begin) {
+  [[nodiscard]] bool wait(call_inbox& inbox, const patience& how) override {
     if (context_.tasks.waits() == waits_max)
       log_.stop({errc::overloaded, "over " + std::to_string(waits_max)
-                                       + " handlers wait for each other, up to " + target});
-    context_.tasks.begin_wait(target);
-    auto got = wait(begin, how.stop);
+                                       + " handlers wait for each other, up to " + how.target});
+    const auto has_result = [&] { return inbox.wait({}, {}); };
+    context_.tasks.begin_wait(how.target);
+    if (!has_result())
+      run_until([&] { return has_result() || how.stop.stop_requested(); });
     context_.tasks.end_wait();
-    return got;
+    return has_result();
   }
 
   // -- the loop -----------------------------------------------------------------------------------
@@ -234,17 +243,15 @@ private:
 
   /// Calls `begin(taker)`, and moves the time until the taker has its result.
   template <class Begin> [[nodiscard]] expected<bytes> await(Begin begin) {
-    const auto got = wait(begin);
-    return log_.health() ? reworded(*got) : tl::unexpected{log_.health().error()};
+    const auto got = std::make_shared<std::optional<expected<bytes>>>();
+    begin([got](expected<bytes> value) { *got = std::move(value); });
+    run_until([&] { return got->has_value(); });
+    return log_.health() ? reworded(got->value()) : tl::unexpected{log_.health().error()};
   }
 
-  template <class Begin>
-  [[nodiscard]] call_result wait(Begin begin, const std::stop_token& stop = {}) {
-    const auto got = std::make_shared<call_result>();
-    begin([got](expected<bytes> value) { *got = std::move(value); });
-    while (settle() && !*got && !stop.stop_requested())
+  void run_until(const std::function<bool()>& is_done) {
+    while (settle() && !is_done())
       move_time(instant::max());
-    return *got;
   }
 
   /// Gives an error the text that the caller of a node gets.

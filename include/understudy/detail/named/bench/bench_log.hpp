@@ -25,7 +25,8 @@ namespace understudy::structures::detail {
 class bench_log {
 public:
   /// Uses the newest version of `machine`, as a new cluster does.
-  explicit bench_log(std::unique_ptr<machine_port> machine) : blank_{std::move(machine)} {
+  bench_log(std::unique_ptr<machine_port> machine, calendar_time date)
+      : blank_{std::move(machine)}, founded_{date - at_.stamp.since_founding} {
     begin_at(kind().version);
   }
 
@@ -34,6 +35,7 @@ public:
     version_ = version;
     machine_ = blank_->copy();
     guard([&] { machine_ = blank_->copy_in(version, protocol_newest); });
+    set_calendar();
   }
 
   void use_newest_version() {
@@ -42,11 +44,13 @@ public:
         reset_unused_fields(machine_, *blank_, before, protocol_newest);
         machine_->use_version(version_);
       });
+    set_calendar();
   }
 
   [[nodiscard]] const machine_kind& kind() const { return blank_->kind(); }
   [[nodiscard]] log_index index() const { return at_.index; }
   [[nodiscard]] log_time now() const { return at_.stamp; }
+  [[nodiscard]] calendar_time date() const { return founded_ + at_.stamp.since_founding; }
   [[nodiscard]] std::optional<log_time> due() const { return due_; }
 
   /// Returns the reason for which all requests fail, if there is one.
@@ -54,6 +58,11 @@ public:
   void stop(failure why) { health_ = tl::unexpected{std::move(why)}; }
 
   void advance(interval length) { at_.stamp = at_.stamp + length; }
+
+  void advance_calendar(interval length) {
+    founded_ += length;
+    set_calendar();
+  }
 
   /// Applies a tick if a deadline is due. Returns false otherwise.
   bool tick() {
@@ -79,6 +88,16 @@ public:
   }
 
 private:
+  /// It takes no index, so `begin_update` can still be the first call.
+  void set_calendar() {
+    const auto offset = founded_.time_since_epoch();
+    guard([&] {
+      for (const auto& one :
+           kind().encode_calendar({true, offset, offset}, version_, protocol_newest))
+        static_cast<void>(machine_->apply(one, at_, nullptr));
+    });
+  }
+
   [[nodiscard]] expected<bytes> apply(const bytes& body) {
     if (const auto limit = settings{}.command_bytes_max; body.size() > limit)
       return fail(errc::too_large, "the command has " + std::to_string(body.size())
@@ -114,6 +133,7 @@ private:
   std::uint32_t version_ = 1;
   /// Begins after the log time 0, which `mailboxes` takes for "never".
   applied_at at_{.index = {1}, .term = {1}, .stamp = {std::chrono::seconds{1}}, .session = {1}};
+  calendar_time founded_; ///< the date of the log time 0
   std::optional<log_time> due_;
   expected<void> health_;
 };

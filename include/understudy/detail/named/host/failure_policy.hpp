@@ -39,15 +39,16 @@ enum class attempt_outcome : std::uint8_t {
   failed,
   set_aside,
   discarded, ///< the name has moved or was erased, or the verdict is lost
+  declined,
 };
 
-inline constexpr std::array<std::string_view, 6> attempt_outcome_names{
-    "handled", "refused", "deferred", "failed", "set_aside", "discarded"};
+inline constexpr std::array<std::string_view, 7> attempt_outcome_names{
+    "handled", "refused", "deferred", "failed", "set_aside", "discarded", "declined"};
 
 [[nodiscard]] inline attempt_outcome outcome_of(const mail::timed_result& what, mail::verdict got) {
   using enum attempt_outcome;
   if (got == mail::verdict::done)
-    return what.how == mail::ending::handled ? handled : refused;
+    return what.declines() ? declined : what.how == mail::ending::handled ? handled : refused;
   if (got == mail::verdict::repeated)
     return what.again.is_deferral ? deferred : failed;
   return got == mail::verdict::set_aside ? set_aside : discarded;

@@ -111,6 +111,7 @@ public:
     if (update_.is_current()) {
       trials_.release(now);
       scheduler_.step(now);
+      results_.step(now); // the scheduler may have deferred handlers
       trials_.step(now);
     }
     claims_.step(now);

@@ -192,8 +192,9 @@ private:
   }
 
   void look_at_backlog(active_name& one, const attempt_record& of, instant now) {
-    const bool has_ended
-        = of.outcome == attempt_outcome::handled || of.outcome == attempt_outcome::refused;
+    const bool has_ended = of.outcome == attempt_outcome::handled
+                           || of.outcome == attempt_outcome::refused
+                           || of.outcome == attempt_outcome::declined;
     const bool is_delayed = has_ended && of.waited >= long_wait && of.handled < of.committed
                             && !one.attempt.has_waited && !one.current->lane->policy->runs_ahead;
     one.delayed = is_delayed ? one.delayed + 1 : 0;

@@ -17,6 +17,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -43,6 +44,7 @@ public:
       do
         names_.serve_in_turns(waiting, [&](name_place one) { return admit(one, now); });
       while (names_.serve_in_turns(ready, [&](name_place one) { return run(one, now); }));
+      relieve_lanes(now);
       if (names_.count(ready) > 0 && !std::exchange(is_probing_, true))
         in_.driver.probe_threads();
     }
@@ -52,8 +54,9 @@ public:
 
   /// A pool does not report that the system has threads again.
   [[nodiscard]] instant wake_time(instant now) const {
-    return std::min(loads_.wake_time(now),
-                    names_.count(blocked) > 0 ? now + thread_retry : instant::max());
+    return std::min(
+        {loads_.wake_time(now), names_.count(blocked) > 0 ? now + thread_retry : instant::max(),
+         names_.count(waiting) > 0 && next_relief_ > now ? next_relief_ : instant::max()});
   }
 
   /// A kind whose messages wait for a pool that has only abandoned handlers.
@@ -78,6 +81,33 @@ private:
   /// Time after which a blocked handler asks for a thread again.
   static constexpr interval thread_retry = std::chrono::milliseconds{250};
 
+  /// Time for which a handler may keep its place from a name that it could be waiting for.
+  static constexpr interval relief_pause = std::chrono::seconds{1};
+
+  [[nodiscard]] bool is_full(const mail_lane& lane) const {
+    const auto busy = names_.count_except(at_rest | in_queue);
+    const auto spare = in_.terms.active_max - std::min(busy, in_.terms.active_max);
+    return lane.served >= places_per_spare * spare;
+  }
+
+  /// Defers the handlers of a full lane that wait for their own kind, because their targets may be
+  /// in its queue. Each further attempt gets more time to find its stored reply.
+  void relieve_lanes(instant now) {
+    if (names_.count(waiting) == 0 || now < next_relief_)
+      return;
+    next_relief_ = now + relief_pause;
+    const auto is_in_the_way = [&](const active_name& one) {
+      if (one.in != running || one.current->lane->queues[waiting].empty())
+        return false;
+      const auto tries = std::min<std::uint64_t>(one.current->work.deferrals + 1, 1'000);
+      return one.since + relief_pause * static_cast<int>(tries) <= now
+             && is_full(*one.current->lane)
+             && mail::kind_in(one.actor->awaited()) == mail::kind_in(one.name);
+    };
+    for (const auto one : names_.select(is_in_the_way))
+      life_.discard(one, "its target may need its place", now, mail::retry_terms::cut_short());
+  }
+
   /// A trial begins even in a slot that drains, because a death would count against its message.
   [[nodiscard]] static bool must_wait(const active_name& one) {
     return one.home->drains && !one.attempt.is_on_trial;
@@ -94,9 +124,7 @@ private:
     if (withhold(one, now))
       return true;
     const auto& lane = *one->current->lane;
-    const auto busy = names_.count_except(at_rest | in_queue);
-    const auto spare = in_.terms.active_max - std::min(busy, in_.terms.active_max);
-    if (lane.served >= places_per_spare * spare || lane.prepared >= claims_.window()
+    if (is_full(lane) || lane.prepared >= claims_.window()
         || (!lane.has_callers && lane.served - lane.running >= in_transit_max))
       return false;
     if (one->current->is_allowed)
@@ -187,6 +215,7 @@ private:
   const host_claims& claims_;
   mail::channel loads_{in_.calls};
   std::optional<clog> clog_;
+  instant next_relief_ = {};
   bool is_probing_ = false;
 };
 

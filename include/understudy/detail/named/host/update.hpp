@@ -41,6 +41,8 @@ namespace understudy::structures::detail {
   if (in.terms.has_one_version
       && (std::ranges::any_of(what.letters, is_new) || std::ranges::any_of(what.timers, sets_new)))
     return "it sends a message of the new version";
+  if (of.format < 7 && what.needs_version_7())
+    return "it declines or uses the calendar, which needs protocol version 13";
   if (!is_failure(what))
     return {};
   const auto kind = mail::kind_in(of.of.name);

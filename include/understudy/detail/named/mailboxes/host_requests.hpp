@@ -6,6 +6,7 @@
 
 #include <understudy/core/machine_version.hpp>
 #include <understudy/detail/base/core/errors/old_texts.hpp>
+#include <understudy/detail/base/core/log/calendar_report.hpp>
 #include <understudy/detail/base/core/members/member_silent.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/base/core/text/hex.hpp>
@@ -60,6 +61,7 @@ struct timed_work : work {
   std::uint32_t format = 0;  ///< the version of `mailboxes`
   log_index read_at = {};    ///< no earlier attempt has made a request after this entry
   std::uint32_t version = 0; ///< see `named::version`. 0: the version in use
+  interval time{0};          ///< as in `stored_message`. Only a `full_work` encodes it
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<work&>(*this), age, failures, deferrals, is_stateless);
   }
@@ -68,6 +70,7 @@ struct timed_work : work {
 struct full_work : timed_work {
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<timed_work&>(*this), salt, is_pressed);
+    understudy::detail::added_in_protocol<13>(archive, time);
   }
 };
 
@@ -160,12 +163,13 @@ struct timer_change {
   std::optional<payload> body = {};
   interval delay{0};
   interval period{0}; ///< of the new timer, from version 5 on. 0: it rings once
+  interval date{0};   ///< as in `letter`
 
   /// A period is stored as a further change of that key, with the period as its delay.
   [[nodiscard]] static std::vector<timer_change> stored(const std::vector<timer_change>& all) {
     std::vector<timer_change> list;
     for (const auto& one : all) {
-      list.push_back({one.key, one.body, one.delay});
+      list.push_back({one.key, one.body, one.delay, {}, one.date});
       if (one.period > interval{0})
         list.push_back({one.key, {}, one.period});
     }
@@ -185,7 +189,10 @@ struct timer_change {
     return all;
   }
 
-  template <class Archive> void serialize(Archive& archive) { archive(key, body, delay); }
+  template <class Archive> void serialize(Archive& archive) {
+    archive(key, body, delay);
+    understudy::detail::added_in_protocol<13>(archive, date);
+  }
 };
 
 /// One run of a handler, from version 6 on. A host can run one attempt again.
@@ -208,6 +215,7 @@ struct retry_terms {
   std::uint32_t attempts = attempts_max; ///< the message is set aside after so many failures
   bool is_deferral = false;              ///< the handler has asked for it, so no attempt counts
   std::optional<run_terms> run = {};     ///< in place of `attempts`
+  bool needs_calendar = false;           ///< the handler has asked for the time. It is not encoded
 
   /// Returns a deferral for which the host has kept the handler from its end. It has no `attempts`.
   [[nodiscard]] static retry_terms cut_short(interval pause = {}) { return {pause, 0, true}; }
@@ -255,6 +263,12 @@ struct timed_result : result {
   std::vector<timer_change> timers = {}; ///< apply in their order, and after `erases`
   retry_terms again = {};
   bytes command = {}; ///< for the combined machine; only a `submitting_result` encodes it
+
+  /// Returns true if only version 7 can store the result, or let its handler continue.
+  [[nodiscard]] bool needs_version_7() const {
+    return declines() || again.needs_calendar || std::ranges::any_of(letters, &letter::has_date)
+           || std::ranges::any_of(timers, [](const auto& one) { return one.date != interval{0}; });
+  }
 
   /// Returns the bytes that the new timers count for.
   [[nodiscard]] std::uint64_t timer_bytes() const {
@@ -324,6 +338,22 @@ struct finish_submitting {
     return all;
   }
   template <class Archive> void serialize(Archive& archive) { archive(results); }
+};
+
+// -- the calendar ---------------------------------------------------------------------------------
+
+/// Moves the offset of the calendar into the bounds of a `calendar_report`.
+struct set_calendar {
+  static constexpr structure_version since{7};
+  using reply = bool; ///< always true
+  bool is_known = false;
+  interval least{0};
+  interval most{0};
+
+  [[nodiscard]] static set_calendar of(const understudy::detail::calendar_report& what) {
+    return {what.is_known, what.least, what.most};
+  }
+  template <class Archive> void serialize(Archive& archive) { archive(is_known, least, most); }
 };
 
 // -- processes ------------------------------------------------------------------------------------

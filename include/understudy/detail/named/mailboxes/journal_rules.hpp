@@ -7,9 +7,11 @@
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 
+#include <algorithm>
 #include <cstddef>
+#include <deque>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,8 +40,8 @@ objection_to(mail_store& in, const mail::timed_result& r, const applied_at& at) 
   if (binding.empty() || r.how != mail::ending::refused)
     return std::nullopt;
   return "it was refused after " + label_of(binding.front().second)
-         + ". Undo that with me.send and return a reply, or pass {.may_stay = true} to me.request. "
-           "The refusal was: "
+         + ". Undo that with me.send and return " + (in.format >= 7 ? "me.decline(...) or " : "")
+         + "a reply, or pass {.may_stay = true} to me.request. The refusal was: "
          + in.cut_reason(r.reply.text());
 }
 
@@ -54,29 +56,44 @@ objection_to(mail_store& in, const mail::timed_result& r, const applied_at& at) 
                                                           : request_effect::tolerated;
 }
 
+/// Returns the names whose replies the first message of `name` needs. A request that its time limit
+/// will withdraw breaks a circle by itself. Before version 7, only the last open request counts.
+[[nodiscard]] inline std::vector<mail::address> awaited_by(const mail_store& in,
+                                                           const mail::address& name) {
+  const auto* first = in.messages.first().find_value(in.messages.mailbox_of(name).turn);
+  const auto open
+      = in.journal.of(first ? first->id : mail::message_number{}, &journal_step::is_open);
+  handler_run newest;
+  for (const auto& one : open)
+    newest = std::max(newest, one.second.met_by);
+  std::vector<mail::address> all;
+  for (const auto& [key, one] : open)
+    if ((&one == &open.back().second || (in.format >= 7 && one.met_by == newest))
+        && !in.messages.aside().contains(one.id)
+        && !(one.deadline && in.messages.is_unread(one.what.to, one.id)))
+      all.push_back(one.what.to);
+  return all;
+}
+
 /// Returns the names through which the first message of `name` waits for its own mailbox, or an
-/// empty text. A request that its time limit will withdraw breaks such a circle by itself.
+/// empty text.
 [[nodiscard]] inline std::string circle_of(const mail_store& in, const mail::address& name) {
   constexpr std::size_t shown_max = 10;
-  std::set<mail::address> passed;
+  std::map<mail::address, mail::address> askers; // the first name that waits for each name
+  for (std::deque left{name}; !left.empty() && !askers.contains(name); left.pop_front())
+    for (const auto& target : awaited_by(in, left.front()))
+      if (askers.emplace(target, left.front()).second)
+        left.push_back(target);
+  if (!askers.contains(name))
+    return {};
+  std::deque<mail::address> path;
+  for (auto next = askers.at(name); next != name; next = askers.at(next))
+    path.push_front(next);
+  path.resize(std::min(path.size(), shown_max));
   std::string text;
-  for (auto next = name; passed.insert(next).second;) {
-    const auto* first = in.messages.first().find_value(in.messages.mailbox_of(next).turn);
-    const auto open
-        = in.journal.of(first ? first->id : mail::message_number{}, &journal_step::is_open);
-    if (open.empty())
-      return {};
-    const auto& last = open.back().second;
-    if (in.messages.aside().contains(last.id)
-        || (last.deadline && in.messages.is_unread(last.what.to, last.id)))
-      return {};
-    next = last.what.to;
-    if (passed.size() <= shown_max || next == name)
-      text += (text.empty() ? "" : ", which waits for ") + next;
-    if (next == name)
-      return text;
-  }
-  return {};
+  for (const auto& one : path)
+    text += one + ", which waits for ";
+  return text + name;
 }
 
 [[nodiscard]] inline mail::read_observation::reply

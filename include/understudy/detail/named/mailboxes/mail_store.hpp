@@ -393,10 +393,12 @@ template <class = void> struct lazy_mail_store {
       messages.serialize_marks(archive);
       archive(journal);
     }
-    if (marked & mark_of(7))
+    if (marked & mark_of(7)) {
       archive(version_of_old_requests);
-    else if constexpr (Archive::is_loading::value)
+      messages.serialize_dates(archive);
+    } else if constexpr (Archive::is_loading::value) {
       version_of_old_requests = version;
+    }
     if constexpr (Archive::is_loading::value) {
       state_bytes = marked & (mark_of(format_max) - 1);
       for (auto one = format + 1; one <= format_max; ++one)

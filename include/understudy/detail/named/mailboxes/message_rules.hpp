@@ -48,6 +48,8 @@ namespace understudy::structures::detail {
     return fail_publicly(errc::rejected, std::move(*bad));
   if (auto bad = check_duration("delay", what.delay))
     return fail_publicly(errc::rejected, std::move(*bad));
+  if (what.has_date() && (in.format < 7 || what.date < interval{0}))
+    return fail_publicly(errc::rejected, "a date needs version 7 of mailboxes, and follows 1970");
   return check_payload(in, "a message", what.body, "message_bytes_max",
                        in.limits.message_bytes_max);
 }
@@ -84,7 +86,7 @@ namespace understudy::structures::detail {
       return fail_publicly(errc::rejected, std::move(*bad));
     if (!one.body)
       keys.erase(one.key);
-    else if (auto good = check_letter(in, {r.of.name, *one.body, one.delay}); !good)
+    else if (auto good = check_letter(in, {r.of.name, *one.body, one.delay, one.date}); !good)
       return good;
     else
       keys.insert(one.key);
@@ -153,7 +155,7 @@ inline void change_timers(mail_store& in, const mail::timed_result& r, const app
       continue;
     in.cancel_timer({name, one.key}, at);
     if (one.body)
-      in.messages.add({.what = {name, *one.body, one.delay},
+      in.messages.add({.what = {name, *one.body, one.delay, repeats ? interval{0} : one.date},
                        .timer = one.key,
                        .period = one.period,
                        .beat = repeats ? at.stamp + one.delay : log_time{}},
@@ -173,6 +175,14 @@ inline mail::verdict set_result_aside(mail_store& in, mail::turn_number turn,
   return in.set_aside(turn, why, at);
 }
 
+[[nodiscard]] inline mail::outcome outcome_of_commit(const mail_store& in, const mail::result& r) {
+  if (!r.declines() || in.format < 7)
+    return {errc::none, r.reply};
+  auto why = mail::with_cut_texts(wire::decode_reason(errc::declined, r.reason));
+  why.cause = cause::declined;
+  return in.outcome_of(why);
+}
+
 inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
                                    const applied_at& at, const result_submitter& submit) {
   if (const auto good = check_result(in, r); !good)
@@ -184,7 +194,8 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
   const auto freed = first.size() + before;
   const bool has_key = in.keys.is_open(first.id);
   const bool stores_reply = first.caller || has_key || in.inner_keys.is_open(first.id);
-  auto added = after + r.timer_bytes() + (stores_reply ? mail::item_bytes + r.reply.size() : 0);
+  const auto end = outcome_of_commit(in, r);
+  auto added = after + r.timer_bytes() + (stores_reply ? mail::item_bytes + end.size() : 0);
   for (const auto& one : r.letters)
     added += one.size();
   if (added > freed && added - freed > in.free_bytes(has_key)) {
@@ -201,9 +212,8 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
   const auto message = in.messages.consume(r.of.turn, at);
   if (r.erases || r.state)
     in.store_state(name, r.erases ? nullptr : &*r.state, at);
-  const bool is_asked = in.inner_keys.is_open(message.id);
-  in.conclude(message, {errc::none, r.reply},
-              is_asked ? effect_of(in, r, message.id) : request_effect::lasting, at);
+  const bool is_asked = in.inner_keys.is_open(message.id) && !r.declines();
+  in.conclude(message, end, is_asked ? effect_of(in, r, message.id) : request_effect::lasting, at);
   for (const auto& one : r.letters)
     in.messages.add({one, {}, in.format >= 6 ? mail::stored_message::from_handler : ticket{}}, at);
   change_timers(in, r, at);

@@ -8,6 +8,7 @@
 #include <understudy/core/cow_set.hpp>
 #include <understudy/detail/named/mailboxes/pause_table.hpp>
 #include <understudy/detail/named/mailboxes/salt_table.hpp>
+#include <understudy/detail/named/mailboxes/stored_calendar.hpp>
 #include <understudy/detail/named/mailboxes/stored_message.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease_table.hpp>
@@ -75,6 +76,8 @@ public:
 
   [[nodiscard]] const detail::pause_table& pauses() const { return pauses_; }
 
+  [[nodiscard]] detail::stored_calendar& calendar() { return calendar_; }
+
   /// Returns true if messages that are set aside for two deaths put the name on trial. From version
   /// 6 on, one message does so only if it ran alone.
   [[nodiscard]] bool is_on_trial(const address& name) const {
@@ -141,8 +144,9 @@ public:
       use(one.second);
     for (const auto& one : later_)
       use(one.second);
-    for (const auto& one : delayed_)
-      use(one.second);
+    for (const auto* all : {&delayed_, &dated_})
+      for (const auto& one : *all)
+        use(one.second);
   }
 
   /// Returns how many messages of a name are delayed and set aside, up to `most` in all.
@@ -157,11 +161,12 @@ public:
 
   [[nodiscard]] turn_number newest_turn() const { return {numbers_.last()}; }
   [[nodiscard]] std::uint64_t waiting() const { return first_.size() + later_.size(); }
-  [[nodiscard]] std::uint64_t delayed() const { return delayed_.size(); }
+  [[nodiscard]] std::uint64_t delayed() const { return delayed_.size() + dated_.size(); }
   [[nodiscard]] std::uint64_t total_bytes() const { return bytes_; }
 
   [[nodiscard]] std::optional<log_time> due() const {
-    return delayed_.empty() ? std::nullopt : std::optional{delayed_.begin()->first.first};
+    const auto next = next_delayed();
+    return next ? std::optional{due_of(*next)} : std::nullopt;
   }
 
   [[nodiscard]] std::optional<log_time> pause_due() const { return resumptions_.due(); }
@@ -169,7 +174,7 @@ public:
   /// Returns none unless the message is delayed.
   [[nodiscard]] std::optional<log_time> end_of_delay(const address& name, message_number id) const {
     const auto* found = outside_.find_value({name, id});
-    return found ? *found : std::nullopt;
+    return found && *found ? std::optional{due_of({**found, id})} : std::nullopt;
   }
 
   // -- mailboxes ----------------------------------------------------------------------------------
@@ -185,7 +190,7 @@ public:
   }
 
   /// Moves the message with the time `due()` to its mailbox.
-  void end_delay(const applied_at& at) { append(take_delayed(delayed_.cbegin()->first), at); }
+  void end_delay(const applied_at& at) { append(take_delayed(next_delayed().value()), at); }
 
   void mark_suspect(turn_number turn, bool is = true) { first_.at(turn).is_suspect = is; }
 
@@ -283,7 +288,8 @@ public:
   void visit_delayed(const address& name, message_number after, More more) const {
     for (auto i = outside_.upper_bound({name, after});
          i != outside_.end() && i->first.first == name; ++i)
-      if (i->second && !more(delayed_.at({*i->second, i->first.second}), *i->second))
+      if (const delay_key key{i->second.value_or(log_time{}), i->first.second};
+          i->second && !more((dated_.contains(key) ? dated_ : delayed_).at(key), due_of(key)))
         return;
   }
 
@@ -307,6 +313,8 @@ public:
       return consume(one->first, at);
     if (const auto one = std::find_if(later_.cbegin(), later_.cend(), has_id); one != later_.cend())
       return take_later(address{one->first.first}, one->first.second);
+    if (const auto one = std::find_if(dated_.cbegin(), dated_.cend(), has_id); one != dated_.cend())
+      return take_delayed(one->first);
     const auto one = std::find_if(delayed_.cbegin(), delayed_.cend(), has_id);
     if (one == delayed_.cend())
       return std::nullopt;
@@ -477,10 +485,7 @@ public:
       ++box.size;
       count_later(box, place.second, one);
     }
-    for (const auto& [key, one] : std::as_const(delayed_)) {
-      require(key.second == one.id);
-      count_outside(one, key.first);
-    }
+    count_delayed(delayed_);
     for (const auto& [id, one] : aside()) {
       require(id == one.message.id);
       // From version 6 on, `serialize_marks` replaces the causes that the old texts give.
@@ -521,7 +526,18 @@ public:
         require(outside_.contains(one.first) && aside_.contains(one.first.second));
   }
 
+  /// Version 7 has added the calendar, and the messages that wait for a date.
+  template <class Archive> void serialize_dates(Archive& archive) {
+    archive(calendar_, dated_);
+    if constexpr (Archive::is_loading::value)
+      count_delayed(dated_);
+  }
+
 private:
+  /// The time is in log time for `delayed_`, and counts from 1970 for `dated_`.
+  using delay_key = std::pair<log_time, message_number>;
+  using delay_map = cow_map<delay_key, stored_message>;
+
   struct timer {
     message_number id = {};
     std::uint64_t place = 0; ///< at which it has entered `later_`
@@ -539,12 +555,34 @@ private:
       throw wire::malformed{"a message is stored in the wrong place"};
   }
 
+  /// A date replaces `due`.
   void put(stored_message message, log_time due, const applied_at& at) {
-    if (due <= at.stamp)
+    const bool is_dated = message.what.has_date();
+    if ((is_dated ? calendar_.due_at(message.what.date) : due) <= at.stamp)
       return append(std::move(message), at);
-    count_outside(message, due);
-    const auto id = message.id;
-    delayed_.insert_or_assign({due, id}, std::move(message));
+    const delay_key key{is_dated ? log_time{message.what.date} : due, message.id};
+    count_outside(message, key.first);
+    (is_dated ? dated_ : delayed_).insert_or_assign(key, std::move(message));
+  }
+
+  [[nodiscard]] log_time due_of(const delay_key& key) const {
+    return dated_.contains(key) ? calendar_.due_at(key.first.since_founding) : key.first;
+  }
+
+  [[nodiscard]] std::optional<delay_key> next_delayed() const {
+    if (!dated_.empty()
+        && (delayed_.empty() || due_of(dated_.begin()->first) < delayed_.begin()->first.first))
+      return dated_.begin()->first;
+    return delayed_.empty() ? std::nullopt : std::optional{delayed_.begin()->first};
+  }
+
+  /// A message that arrives without a calendar gets its time with one of its turns. That time can
+  /// be too late by an outage, but never too early.
+  void add_time(stored_message& to, const applied_at& at) const {
+    if (to.time != interval{0})
+      return;
+    if (const auto date = calendar_.date_of(to.arrived, at); date != interval{0})
+      to.time = std::max(date, to.what.date);
   }
 
   void hide_if_paused(const address& name, turn_number turn) {
@@ -555,6 +593,7 @@ private:
   void append(stored_message message, const applied_at& at) {
     if (format_ >= 2)
       message.arrived = at.stamp;
+    add_time(message, at);
     auto& box = boxes_[message.what.to];
     if (++box.size == 1) {
       count(message);
@@ -571,6 +610,7 @@ private:
 
   turn_number put_first(stored_message message, const applied_at& at) {
     const turn_number turn{numbers_.draw(at)};
+    add_time(message, at);
     index_first(turn, message);
     first_.insert_or_assign(first_.cend(), turn, std::move(message));
     return turn;
@@ -605,16 +645,17 @@ private:
     return message;
   }
 
-  stored_message take_delayed(std::pair<log_time, message_number> key) {
-    auto message = std::as_const(delayed_).at(key);
-    delayed_.erase(key);
+  stored_message take_delayed(delay_key key) {
+    auto& all = dated_.contains(key) ? dated_ : delayed_;
+    auto message = std::as_const(all).at(key);
+    all.erase(key);
     outside_.erase({message.what.to, message.id});
     discount(message);
     return message;
   }
 
   std::optional<stored_message> take_outside(const address& name, message_number id) {
-    const auto due = end_of_delay(name, id);
+    const auto due = std::as_const(outside_).at({name, id});
     return due ? take_delayed({*due, id}) : take_aside(id);
   }
 
@@ -703,6 +744,13 @@ private:
     outside_.insert_or_assign({added.what.to, added.id}, due);
   }
 
+  void count_delayed(const delay_map& all) {
+    for (const auto& [key, one] : all) {
+      require(key.second == one.id);
+      count_outside(one, key.first);
+    }
+  }
+
   void count_aside(const aside_message& added, detail::cause why) {
     count_outside(added.message, std::nullopt);
     bytes_ += added.reason.size();
@@ -717,7 +765,9 @@ private:
   detail::rising_numbers numbers_; ///< for ids, turns and places
   cow_map<turn_number, stored_message> first_;
   cow_map<std::pair<address, std::uint64_t>, stored_message> later_; ///< by name and place
-  cow_map<std::pair<log_time, message_number>, stored_message> delayed_;
+  delay_map delayed_;
+  delay_map dated_;
+  detail::stored_calendar calendar_;
   cow_map<message_number, aside_message> aside_;
   cow_set<turn_number> claimed_;
   detail::salt_table salts_;
@@ -730,7 +780,7 @@ private:
 
   // Derived from the messages.
   cow_map<address, mailbox> boxes_; ///< only those with a message
-  /// The messages outside their mailboxes: delayed until a time, or set aside.
+  /// The messages outside their mailboxes: with the time of their `delay_key`, or set aside.
   cow_map<std::pair<address, message_number>, std::optional<log_time>> outside_;
   cow_map<timer_name, timer> timers_;
   cow_map<std::pair<timer_name, message_number>, std::uint64_t> spent_ticks_; ///< with their places

@@ -16,6 +16,8 @@ namespace understudy::structures::mail {
 /// The first version of `mailboxes` that has the fields of protocol version 13.
 inline constexpr std::uint32_t reasons_since = 7;
 
+/// A client of release 0.11.0 would take the code `declined` for "no effect". So that error is
+/// stored and sent as `reply_too_large`, and its cause identifies it.
 struct outcome {
   errc error = errc::none;
   bytes body = {};   ///< the encoded reply. Before version 7, also the old text of an error
@@ -24,13 +26,19 @@ struct outcome {
   /// `format` is the version of `mailboxes` that is in use.
   [[nodiscard]] static outcome of(const failure& why, std::uint32_t format) {
     if (format >= reasons_since)
-      return {why.code, {}, wire::encode_reason(why)};
+      return {why.code == errc::declined ? errc::reply_too_large : why.code,
+              {},
+              wire::encode_reason(why)};
     return {why.code, bytes{understudy::detail::old_texts::write(why)}};
   }
 
   [[nodiscard]] failure why() const {
-    return reason.empty() ? understudy::detail::old_texts::read(error, body.text())
-                          : wire::decode_reason(error, reason);
+    if (reason.empty())
+      return understudy::detail::old_texts::read(error, body.text());
+    auto read = wire::decode_reason(error, reason);
+    if (error == errc::reply_too_large && read.cause == understudy::detail::cause::declined)
+      read.code = errc::declined;
+    return read;
   }
 
   [[nodiscard]] expected<bytes> result() const {

@@ -214,8 +214,9 @@ find_delayed(const mail_store& in, const mail::list_delayed& q, log_time now) {
   const std::set<mail::message_number> ids{q.ids.begin(), q.ids.end()};
   mail::list_callers::reply found;
   const auto note = [&](const mail::stored_message& one) {
-    if (!one.caller_name.empty() && ids.contains(one.id))
-      found.items.push_back({one.id, one.caller_name});
+    if ((!one.caller_name.empty() || one.what.has_date()) && ids.contains(one.id))
+      found.items.push_back(
+          {one.id, one.caller_name, one.what.date / std::chrono::milliseconds{1}});
     return true;
   };
   for (const auto id : ids)

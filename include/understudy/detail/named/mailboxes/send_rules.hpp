@@ -191,6 +191,9 @@ inline expected<void> accept_inner(mail_store& in, const arriving_message& what,
     in.erase_step(which);
   }
   const bool is_new = !in.inner_keys.find(which);
+  if (is_new && terms && in.format >= 7 && by.count > 0
+      && !in.inner_keys.find({which.first, std::to_string(by.count - 1) + ' ' + sent.to}))
+    return fail_publicly(errc::overloaded, "an earlier request to the actor is not accepted yet");
   if (is_new) {
     const auto good = (terms ? expected<void>{} : check_pauses(in, what)).and_then([&] {
       return check_letter(in, sent);

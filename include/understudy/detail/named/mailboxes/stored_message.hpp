@@ -33,6 +33,8 @@ struct stored_message {
   bool is_spent = false; ///< the tick is set aside, and its timer has continued
   // Only version 6 sets the next field.
   std::string caller_name = {}; ///< see `named::caller`
+  // Only version 7 sets the next field.
+  interval time{0}; ///< `named::now`, since 1970. 0: it is not known yet. Once set, it stays
 
   /// The `request` of a message from `named::send`, from version 6 on.
   static constexpr ticket from_handler{UINT64_MAX};
@@ -72,6 +74,7 @@ struct stored_message {
       archive(caller_name);
     if (is_tick)
       archive(period, beat, is_spent);
+    understudy::detail::added_in_protocol<13>(archive, time);
   }
 
   template <class Archive> void load(Archive& archive) {
@@ -83,6 +86,7 @@ struct stored_message {
     deferrals &= ~name_follows;
     if (attempts & tick_follows)
       archive(period, beat, is_spent);
+    understudy::detail::added_in_protocol<13>(archive, time);
     attempts &= ~(more_follows | tick_follows);
   }
 };

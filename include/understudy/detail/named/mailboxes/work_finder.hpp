@@ -130,8 +130,10 @@ private:
     size_ += one.what.size() + one.caller_name.size();
     const bool has_caller = static_cast<bool>(one.caller);
     mail::work what{std::move(of), one.id, one.what.body.data, has_caller, is_suspect};
-    return {{std::move(what), in_.age_of(one.arrived, now_), one.attempts, one.deferrals, false,
-             in_.messages.salt_of(one.id).value_or(0)}};
+    mail::full_work made{{std::move(what), in_.age_of(one.arrived, now_), one.attempts,
+                          one.deferrals, false, in_.messages.salt_of(one.id).value_or(0)}};
+    made.time = one.time;
+    return made;
   }
 
   const mail_store& in_;

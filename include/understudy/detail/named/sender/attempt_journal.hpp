@@ -2,11 +2,13 @@
 #pragma once
 
 /// \file
-/// Keeps the results of an attempt's queries until its next request takes them to `mailboxes`.
+/// Keeps the results of an attempt's queries until a request has taken them to `mailboxes`.
 
 #include <understudy/core/digest.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -59,20 +61,34 @@ public:
       seen_.push_back(std::move(added));
   }
 
-  /// Returns the results for the next request.
-  [[nodiscard]] expected<std::vector<mail::observation>> take() {
+  /// Returns the results for the next request. Any open request may get lost, so each request
+  /// carries them until `confirm`.
+  [[nodiscard]] expected<std::vector<mail::observation>> carry() const {
     if (size_ > seen_bytes_max)
       return fail_publicly(errc::too_large,
                            "the results of me.query before a me.request exceed "
                                + std::to_string(seen_bytes_max)
                                + " bytes: query less, or continue in a further message");
-    size_ = 0;
-    return std::exchange(seen_, {});
+    return seen_;
+  }
+
+  /// Returns the number of results so far.
+  [[nodiscard]] std::size_t count() const { return confirmed_ + seen_.size(); }
+
+  /// Drops the first `count` results, because `mailboxes` has them.
+  void confirm(std::size_t count) {
+    const auto end
+        = seen_.begin() + static_cast<std::ptrdiff_t>(count - std::min(count, confirmed_));
+    for (auto next = seen_.begin(); next != end && size_ <= seen_bytes_max; ++next)
+      size_ -= next->size();
+    seen_.erase(seen_.begin(), end);
+    confirmed_ = std::max(confirmed_, count);
   }
 
 private:
   std::map<std::uint64_t, std::uint64_t> asked_; ///< how often, by the digest of a query
   std::vector<mail::observation> seen_;
+  std::size_t confirmed_ = 0;
   std::uint64_t size_ = 0;
   bool may_replay_ = true;
 };

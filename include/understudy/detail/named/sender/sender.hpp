@@ -274,6 +274,9 @@ private:
       const auto fits = check_.verdict_on(one.types, one.what, now);
       if (!fits || !*fits || !space.admits(one.size()) || is_in_flight(one))
         break;
+      // The cluster refuses a whole command with a date until the switch.
+      if (!batch.items.empty() && batch.items.back().what.has_date() != one.what.has_date())
+        break;
       const auto mark = one.is_plain_send && one.wants_answer ? send::item::patient : 0;
       batch.items.push_back({one.what, {i->value | mark}, one.wants_answer});
       if (one.only_repeats) // `accept_keyed` looks the key up before it refuses this delay
@@ -407,7 +410,9 @@ private:
     if (!judge(got))
       return;
     // A purge stores the old code, because a client of 0.11.0 would misread the new one.
-    end(ticket_of(got), is_reply_lost(got.error) ? fail(errc::reply_purged) : got.end().result());
+    auto why = got.end().why();
+    end(ticket_of(got),
+        is_reply_lost(why.code) ? fail(errc::reply_purged) : tl::unexpected{std::move(why)});
   }
 
   void end(ticket number, expected<bytes> how) {

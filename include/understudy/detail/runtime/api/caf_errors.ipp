@@ -12,7 +12,8 @@ namespace understudy {
 
 UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why) {
   auto context = caf::make_message(why.detail, why.leader.value, why.application_code,
-                                   why.public_text, std::to_underlying(why.cause), why.version);
+                                   why.public_text, std::to_underlying(why.cause), why.version,
+                                   std::to_underlying(why.status));
 #if UNDERSTUDY_CAF_1
   return caf::error{why.code, std::move(context)};
 #else
@@ -34,11 +35,12 @@ UNDERSTUDY_SEAM failure as_failure(const caf::error& why) {
     result.detail = context.get_as<std::string>(0);
     result.leader = {context.get_as<std::uint64_t>(1)};
   }
-  if (context.size() >= 6) {
+  if (context.size() >= 7) {
     result.application_code = context.get_as<std::string>(2);
     result.public_text = context.get_as<std::string>(3);
     result.cause = detail::cause{context.get_as<std::uint8_t>(4)};
     result.version = context.get_as<std::uint32_t>(5);
+    result.status = refusal_status{context.get_as<std::uint16_t>(6)};
   }
   return result;
 }

@@ -73,6 +73,11 @@ struct component_inputs {
   in.core.volatile_log = !start.self.durable;
   in.core.asks_to_lead_alone = !o.recover;
   in.core.machine_freezes = kind.can_freeze;
+  in.core.encode_calendar = kind.encode_calendar;
+  if (kind.encode_calendar && !kind.encode_calendar({}, kind.version, protocol_newest).empty())
+    in.core.read_calendar = [](instant now) -> calendar_time {
+      return std::chrono::system_clock::now() - (instant::clock::now() - now);
+    };
   if (!o.directory.empty() && !names_this_build(o.accept_replay))
     in.monitor.verdict = read_verdict(o.directory, start.self.id);
   in.monitor.types = o.types;

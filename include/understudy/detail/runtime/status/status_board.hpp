@@ -246,6 +246,11 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   add_zones(s, core);
   s.unmet_wishes = unmet_wishes(s);
   add_update(s, notes);
+  for (const auto& [of, ahead] : core.wrong_clocks)
+    s.remarks.push_back("the clock of " + name_among(s.members, of) + " is "
+                        + std::to_string(std::chrono::abs(ahead) / std::chrono::seconds{1})
+                        + (ahead > interval{0} ? " s ahead of" : " s behind")
+                        + " the time that a majority of the voters has reached");
   add_actor_remarks(notes.measures.usage, s.remarks);
   add_refusal_remarks(notes.measures.usage, s.remarks);
   s.trails = notes.trails && !core.leads;

@@ -42,7 +42,7 @@ private:
 /// The parameters of a request. A parameter that no function has read is unknown.
 class call_parameters : public first_failure {
 public:
-  explicit call_parameters(const http_request& asked) : asked_{asked} {}
+  explicit call_parameters(const http_request& asked) : asked_{asked} { known_.reserve(8); }
 
   /// Returns nothing for an absent or empty parameter.
   [[nodiscard]] std::optional<std::string> text(const std::string& name) {

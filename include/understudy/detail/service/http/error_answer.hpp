@@ -86,7 +86,9 @@ namespace detail {
 /// The body has only the text that any caller may read.
 [[nodiscard]] inline http_answer error_answer(const failure& why, bool retry = false) {
   const std::string name{to_string(why.code)};
-  const auto line = http_error_named(name);
+  auto line = http_error_named(name);
+  if (const int chosen = std::to_underlying(why.status); chosen / 100 == 4)
+    line.status = chosen;
   // If the table lacks the error, the detail begins with its name.
   const bool is_listed = line.name == name;
   auto whole = is_listed ? why.detail : name + (why.detail.empty() ? "" : ": ") + why.detail;

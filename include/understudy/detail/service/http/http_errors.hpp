@@ -22,7 +22,7 @@ namespace understudy::web {
 enum class certainty : std::uint8_t {
   not_applied = 0, ///< this request was certainly not applied
   unknown = 1,     ///< the request may have been applied, or may still be applied
-  applied = 2,     ///< the request was applied, but its reply is lost
+  applied = 2,     ///< the request was applied, but its reply is lost or is an error
 };
 
 [[nodiscard]] constexpr std::string_view to_string(certainty c) {
@@ -55,6 +55,8 @@ inline constexpr std::array call_errors{
     http_error{"rejected", 409, not_applied, false,
                "the write is invalid, or exceeds a limit of the queues or of the rates; `detail` "
                "has the reason"},
+    http_error{"declined", 409, applied, false,
+               "the message was handled, and ended with an error; `detail` has the reason"},
     http_error{"not_applied", 409, not_applied, false,
                "the number is used up, but its write was never applied; use a new number"},
     http_error{"version_not_in_use", 409, not_applied, false,
@@ -192,8 +194,8 @@ template <class Use> void each_http_error(Use use) {
 /// Returns the certainty of an error for a write that may have been sent before. Most errors only
 /// show that the latest attempt has failed.
 [[nodiscard]] inline certainty certainty_of_retry(const http_error& line) {
-  constexpr std::array<std::string_view, 5> for_every_attempt{
-      "invalid_option", "rejected", "not_applied", "reply_too_large", "reply_purged"};
+  constexpr std::array<std::string_view, 6> for_every_attempt{
+      "invalid_option", "rejected", "declined", "not_applied", "reply_too_large", "reply_purged"};
   return std::ranges::count(for_every_attempt, line.name) > 0 ? line.certainty : certainty::unknown;
 }
 

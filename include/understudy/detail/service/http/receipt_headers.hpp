@@ -21,6 +21,7 @@ namespace understudy::web::detail {
 }
 
 [[nodiscard]] inline http_answer with_index(http_answer answer, log_index index) {
+  answer.headers.reserve(4); // the common headers follow
   answer.headers.emplace_back("Understudy-Index", std::to_string(index.value));
   return answer;
 }

@@ -21,7 +21,9 @@ namespace understudy::web::detail {
 UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& type,
                                                           const std::string& text, bool is_state) {
   const std::size_t values_max = json_values_max * (is_state ? 100 : 1);
-  const auto given = check_json(text, values_max).and_then([&] { return parse_json_tree(text); });
+  const auto given
+      = text == "{}" ? json_tree{json_tree::kind::object} // the body of most queries
+                     : check_json(text, values_max).and_then([&] { return parse_json_tree(text); });
   if (!given)
     return tl::unexpected{given.error()};
   try {

@@ -141,7 +141,8 @@ private:
     const auto member = parameters.text("member");
     if (const auto entry = all_.find(member ? *member + ':' + to.request : to.request);
         admits(entry, asked, reply))
-      node_.call_actor(*entry, std::move(to.address), asked, parameters, reply);
+      node_.call_actor(*entry, std::move(to.address), asked, entry->encode(asked.body), parameters,
+                       reply);
   }
 
   /// Logs a change that may proceed. Otherwise it replies, and returns false.

@@ -99,15 +99,18 @@ public:
         entry.for_operators ? call_lane::plain : call_lane::leases);
   }
 
-  /// Sends a message or a query of a kind.
+  /// Sends a message or a query of a kind. `body` is the result of `entry.encode`.
   void call_actor(const catalog_entry& entry, std::string address, const http_request& asked,
-                  call_parameters parameters, http_reply reply, admitted_caller caller = {}) {
+                  expected<converted_value> body, call_parameters parameters, http_reply reply,
+                  admitted_caller caller = {}) {
     if (!open_letter_port_)
       parameters.refuse("the service must include named.hpp where it calls describe");
     if (entry.answer)
-      ask(entry, std::move(address), asked, parameters, std::move(reply), std::move(caller.name));
+      ask(entry, std::move(address), asked, std::move(body), parameters, std::move(reply),
+          std::move(caller.name));
     else
-      tell(entry, std::move(address), asked, parameters, std::move(reply), std::move(caller));
+      tell(entry, std::move(address), asked, std::move(body), parameters, std::move(reply),
+           std::move(caller));
   }
 
   /// Runs a query of a kind for the hook. `then` runs in any thread.
@@ -203,7 +206,8 @@ private:
 
   /// With the parameter `delay`, it replies once the message is accepted.
   void tell(const catalog_entry& entry, std::string address, const http_request& asked,
-            call_parameters& parameters, http_reply reply, admitted_caller caller) {
+            expected<converted_value> body, call_parameters& parameters, http_reply reply,
+            admitted_caller caller) {
     const bool waits = !parameters.text("delay");
     const auto delay = parameters.pause("delay", delay_max);
     const auto limit = parameters.limit();
@@ -214,7 +218,7 @@ private:
       parameters.refuse("the header If-None-Match is for a query, and not for a message");
     if (key && (key->empty() || key->size() > key_bytes_max))
       parameters.refuse("the header Idempotency-Key must have 1 to 256 bytes");
-    auto made = parameters.take(entry.encode(asked.body));
+    auto made = parameters.take(std::move(body));
     if (key)
       require_repeatable(made, parameters);
     if (const auto good = parameters.finish(); !good)
@@ -236,12 +240,13 @@ private:
 
   /// Replies with 304 if the tag of the reply is still in `If-None-Match` after `wait`.
   void ask(const catalog_entry& entry, std::string address, const http_request& asked,
-           call_parameters& parameters, http_reply reply, std::string caller) {
+           expected<converted_value> body, call_parameters& parameters, http_reply reply,
+           std::string caller) {
     const auto how = parameters.freshness();
     const auto limit = parameters.limit();
     const auto wait = parameters.pause("wait", wait_max);
     const auto known = parameters.take(known_tags(asked));
-    const auto made = parameters.take(entry.encode(asked.body));
+    const auto made = parameters.take(std::move(body));
     if (const auto good = parameters.finish(); !good)
       return reply(error_answer(good.error()));
     std::stop_token hung_up;

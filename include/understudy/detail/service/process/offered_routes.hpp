@@ -98,8 +98,8 @@ public:
     else if (gate && message != offers_.end())
       call_if_admitted(node, *message, to.address, asked, std::move(reply), *gate);
     else if (message != offers_.end())
-      node.call_actor(*message, std::move(to.address), asked, call_parameters{asked},
-                      std::move(reply));
+      node.call_actor(*message, std::move(to.address), asked, message->encode(asked.body),
+                      call_parameters{asked}, std::move(reply));
     else if ((*found)->serve && (*found)->serve->is == sort::stream)
       stream(node, *(*found)->serve, asked, std::move(reply), gate);
     else if (gate && (*found)->serve)
@@ -143,11 +143,12 @@ private:
     auto made = entry.encode(asked.body);
     if (!made)
       return reply(error_answer(made.error(), may_be_retry(asked)));
-    const auto then = [&node, &entry, address, &asked](understudy::detail::admitted_caller caller,
-                                                       http_reply to) {
+    auto encoded = made->data;
+    auto then = [&node, &entry, address = std::string{address}, &asked, body = std::move(*made)](
+                    understudy::detail::admitted_caller caller, http_reply to) mutable {
       if (entry.needs_actor())
-        node.call_actor(entry, address, asked, call_parameters{asked}, std::move(to),
-                        std::move(caller));
+        node.call_actor(entry, std::move(address), asked, std::move(body), call_parameters{asked},
+                        std::move(to), std::move(caller));
       else
         node.call(entry, asked, std::move(to));
     };
@@ -158,8 +159,8 @@ private:
                                   ? call_parameters{asked}.pause("delay", json_calls::delay_max)
                                   : interval{0},
                      .type = entry.type,
-                     .encoded = std::move(made->data)},
-                    then, std::move(reply));
+                     .encoded = std::move(encoded)},
+                    std::move(then), std::move(reply));
   }
 
   /// The topics of one member share their numbers, so one cursor serves them.

@@ -214,7 +214,8 @@ template <class M> struct combination {
                      .structures = {structures_in},
                      .commands = {counts_in, is_within},
                      .common_from = common_from<M>,
-                     .encode_silence = encode_silence};
+                     .encode_silence = encode_for_members<&machine_kind::encode_silence>,
+                     .encode_calendar = encode_for_members<&machine_kind::encode_calendar>};
     for_each_in(version_of<M>, [&]<class Tag>(Tag) {
       const machine_kind& one = kind_of<typename Tag::machine>();
       if (Tag::number == wire::adopted_member)
@@ -233,11 +234,12 @@ private:
             || ...);
   }
 
+  template <auto Encoder, class Report>
   [[nodiscard]] static std::vector<bytes>
-  encode_silence(const member_silent& what, std::uint32_t version, std::uint32_t protocol) {
+  encode_for_members(const Report& what, std::uint32_t version, std::uint32_t protocol) {
     std::vector<bytes> all;
     for_each_in(version, [&]<class Tag>(Tag) {
-      const auto encode_one = kind_of<typename Tag::machine>().encode_silence;
+      const auto encode_one = kind_of<typename Tag::machine>().*Encoder;
       for (const auto& one : encode_one(what, versions<Tag>::in(version), protocol))
         all.push_back(wire::address_request(Tag::number, one));
     });

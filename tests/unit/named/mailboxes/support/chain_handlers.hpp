@@ -4,10 +4,15 @@
 /// \file
 /// Models handlers that ask in chains, branch on replies, check `is_held`, set timers, block and
 /// crash. A message says what its handler does. Only a transfer also depends on what it reads.
+/// The handlers that ask are coroutines with the real `attempt_calls`.
+
+#include <understudy/detail/named/sender/attempt_calls.hpp>
 
 #include "unit/named/mailboxes/support/mail_process.hpp"
 #include "unit/named/mailboxes/support/mail_world.hpp"
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -42,9 +47,14 @@ struct chain_step {
   bool has_limit = false;             ///< the requests of a transfer have a time limit
   bool repeats = false;               ///< a transfer only sets a periodic timer for itself
   int found = 0;                      ///< in the reply of an account: the balance that it has seen
+  bool is_split = false;              ///< a transfer asks the wallet and the card at once
+  bool declines = false; ///< an account commits with an error, so the transfer returns the money
+  interval posted{0};    ///< the true date of its acceptance, if the handler reads its time
+  interval alarm{0};     ///< sets a timer for a date that lies so far ahead
+  interval date{0};      ///< of the timer that has sent it
   template <class Archive> void serialize(Archive& archive) {
     archive(name, time, checks_hold, sets_timer, refuses, crashes, cents, transfer, failures,
-            has_limit, repeats, found);
+            has_limit, repeats, found, is_split, declines, posted, alarm, date);
   }
 };
 
@@ -65,7 +75,7 @@ protected:
 
   virtual ~chain_handlers() = default;
 
-  [[nodiscard]] virtual const mail_world& world() const = 0;
+  [[nodiscard]] virtual mail_world& world() = 0;
   virtual void on_crash(world_process& in, const mail::timed_work& of) = 0;
   virtual void require(bool holds, const std::string& otherwise) = 0;
 
@@ -80,11 +90,14 @@ protected:
   std::size_t threads_max = 1; ///< of each kind in each process
   std::uint64_t doubts = 0;    ///< that handlers have seen
   std::uint64_t followers = 0; ///< that have run ahead
+  std::map<std::string_view, std::uint64_t> events;
 
 private:
   using handler_step = structures::detail::handler_step;
 
-  class actor final : public mail::activation {
+  using attempt_calls = detail::attempt_calls;
+
+  class actor final : public mail::activation, attempt_calls::owner {
   public:
     actor(chain_handlers& all, world_process& in, mail::activation_start what)
         : all_{all}, in_{in}, start_{std::move(what)} {
@@ -120,7 +133,12 @@ private:
       return {began_};
     }
     [[nodiscard]] bool has_doubted() const override { return has_doubted_; }
-    [[nodiscard]] mail::address awaited() const override { return awaited_; }
+    [[nodiscard]] mail::address awaited() const override {
+      for (const auto& one : awaited_)
+        if (!one->empty())
+          return *one;
+      return {};
+    }
 
     void end_doubt() override {
       start_.is_doubted = false;
@@ -137,7 +155,6 @@ private:
       steps_ = wire::decode<chain_steps>(what.body.view()).value();
       began_ = in_.now();
       has_doubted_ = false;
-      journal_ = {};
     }
 
     [[nodiscard]] bool is_held() const { return in_.is_held() && !start_.is_doubted; }
@@ -168,50 +185,114 @@ private:
       after(has_doubted_ ? interval{0} : steps_.front().time, [this] {
         if (has_doubted_)
           conclude({});
+        else if (!has_time())
+          conclude({{.how = mail::ending::crashed}, {}, mail::retry_terms::cut_short()});
         else if (is_account())
           book();
-        else if (steps_.front().cents != 0)
-          begin_transfer();
         else if (steps_.size() > 1)
-          ask({steps_.begin() + 1, steps_.end()}, 0);
+          begin(steps_.front().cents != 0 ? transfer() : ask());
         else
           finish();
       });
     }
 
-    /// Calls `then(true)` after a reply, and `then(false)` after a certain no.
-    void request(const chain_steps& what, std::uint32_t count, mail::request_terms terms,
-                 const std::function<void(bool)>& then) {
-      awaited_ = what.front().name;
+    /// Returns false if the handler needs `me.now()`, and must wait for it.
+    [[nodiscard]] bool has_time() {
+      constexpr std::chrono::seconds slack{1};
+      const auto& own = steps_.front();
+      if (own.posted == interval{0} || work_.time == interval{0}) {
+        all_.events["waits for the calendar"] += own.posted != interval{0} ? 1 : 0;
+        return own.posted == interval{0};
+      }
+      const auto today = all_.world().date();
+      all_.events["dates"] += own.date != interval{0} ? 1 : 0;
+      all_.require(own.date <= today + slack, "A27: a timer rings before its date");
+      all_.require(work_.time >= own.posted - slack && work_.time <= today + slack,
+                   "A27: a message has a time before its acceptance, or in the future");
+      all_.require(all_.times_.emplace(work_.id, work_.time).first->second == work_.time,
+                   "A27: two attempts of a message see different times");
+      return true;
+    }
+
+    // -- coroutines -------------------------------------------------------------------------------
+
+    void begin(task<> handler) {
+      calls_ = std::make_shared<attempt_calls>(
+          static_cast<attempt_calls::owner&>(*this),
+          attempt_calls::terms{work_.of, work_.id, mail::run_terms::of(start_.number.value).number,
+                               work_.version, work_.format},
+          [&in = in_](std::function<void()> next) { in.after({}, std::move(next)); });
+      calls_->adopt(std::move(handler));
+      on_result();
+    }
+
+    /// A request of a split transfer can overtake the other one, or miss the end of its attempt.
+    void send_request(const mail::letter& what, mail::inner_origin by, const detail::kind_outline*,
+                      attempt_calls::taker then) override {
+      const auto target = awaited_.emplace_back(std::make_shared<mail::address>(what.to));
       report(handler_step::waits);
-      terms.run = mail::run_terms::of(start_.number.value).number;
-      terms.seen = journal_.take().value();
-      terms.version = work_.format >= 7 ? work_.version : 0;
-      in_.sender.add_inner(
-          letter_for(what), {{work_.of, count}, terms}, in_.now() + 2 * handle_limit,
-          [this, then, life = std::weak_ptr{life_}](const expected<bytes>& got) {
-            if (!life.expired())
-              after({}, [=, this] { on_reply(got ? errc::none : got.error().code, then); });
-          });
+      const auto take = [&all = all_, target, then](const expected<bytes>& got) {
+        target->clear();
+        all.require(got || got.error().code != errc::sequence_reused,
+                    "A26: an attempt asks for something else than an earlier one");
+        then(got);
+      };
+      auto& random = all_.world().random;
+      const bool lags = steps_.front().is_split && random.chance(0.5);
+      in_.after(lags ? random.between(interval{0}, std::chrono::milliseconds{600}) : interval{0},
+                [&in = in_, what, by, take] {
+                  in.sender.add_inner(what, by, in.now() + 2 * handle_limit, take);
+                });
     }
 
-    void on_reply(errc code, const std::function<void(bool)>& then) {
+    void ask_mailboxes(query what, attempt_calls::taker then) override {
+      then(all_.world().result_of(what));
+    }
+
+    void end_attempt(detail::decided_end why, std::optional<interval> pause) override {
+      if (std::exchange(decided_, std::move(why)))
+        return;
+      result_ = {{.how = mail::ending::crashed}};
+      if (pause)
+        result_->again = mail::retry_terms::cut_short(*pause);
+    }
+
+    [[nodiscard]] const std::optional<detail::decided_end>& decision() const override {
+      return decided_;
+    }
+
+    void on_result() override {
+      if (!calls_->resume())
+        return;
+      all_.require(!std::exchange(calls_, nullptr)->drop_handler(), "a handler has thrown");
       awaited_.clear();
-      if (code == errc::overloaded)
-        conclude({{.how = mail::ending::crashed},
-                  {},
-                  mail::retry_terms::cut_short(std::chrono::seconds{1})});
-      else if (code == errc::none || had_no_effect(code))
-        then(code == errc::none);
-      else
-        conclude({{.how = mail::ending::crashed}});
+      decided_.reset();
+      const auto result = std::exchange(result_, std::nullopt);
+      result ? conclude(*result) : finish();
     }
 
-    /// After a refusal, the handler asks for something harmless instead.
-    void ask(const chain_steps& rest, std::uint32_t count) {
-      request(rest, count, {.may_stay = steps_.front().refuses}, [=, this](bool has_reply) {
-        has_reply || count > 0 ? finish() : ask({{rest.front().name}}, 1);
-      });
+    [[nodiscard]] pending<errc> request(const chain_steps& what, const mail::request_terms& terms) {
+      return {calls_->request(letter_for(what), nullptr, terms), [](detail::open_call& of) {
+                of.note_read();
+                return of.reply ? errc::none : of.reply.error().code;
+              }};
+    }
+
+    [[nodiscard]] pending<void> sleep(interval time) {
+      const auto call = std::make_shared<detail::open_call>();
+      after(time, completion<void>{calls_->callback(call)});
+      return {call, completion<void>::read};
+    }
+
+    /// After a refusal, the handler asks for something harmless instead. It may not await that.
+    task<> ask() {
+      const chain_steps rest{steps_.begin() + 1, steps_.end()};
+      const mail::request_terms terms{.may_stay = steps_.front().refuses};
+      if (co_await request(rest, terms) == errc::none)
+        co_return;
+      const auto second = request({{rest.front().name}}, terms);
+      if (work_.id.value % 3 != 0)
+        co_await second;
     }
 
     // -- money ------------------------------------------------------------------------------------
@@ -228,52 +309,87 @@ private:
       start_.state = {wire::encode(next)};
       mail::timed_result done{
           {.reply = wire::encode(own), .state = own.cents != 0 ? start_.state : std::nullopt}};
+      if (own.declines)
+        done.reason = wire::encode_reason(public_failure(errc::declined, "it is booked anyway"));
       if (own.sets_timer) // this cancels the previous bonus, which may be the next follower
         done.timers.push_back({"bonus", letter_for({{.name = own.name, .cents = 1}}).body});
       conclude(std::move(done));
     }
 
-    [[nodiscard]] int query_balance(const mail::address& of) {
-      const auto key = journal_.key_for(of, {});
-      const auto earlier
-          = journal_.replay(all_.world().read(mail::read_observation{work_.id, key}));
-      const auto got = earlier.value_or(
-          wire::encode(balance_in(all_.world().read(mail::read_states{{of}}).states.at(0))));
-      journal_.note(key, got, work_.format);
-      return wire::decode<int>(got->view()).value();
-    }
-
-    /// Takes the price from the wallet if that seems to have it, or else from the card.
-    void begin_transfer() {
-      auto& own = steps_.front();
-      if (std::exchange(own.repeats, false))
-        return conclude(
-            {{}, {{"fee", letter_for(steps_).body}, {"fee", {}, std::chrono::seconds{3}}}});
-      if (work_.format >= 7) // the price follows `me.version()`
-        own.cents += static_cast<int>(work_.version % 5);
-      const auto withdraw = [this, own](std::size_t from, const std::function<void()>& otherwise) {
-        auto step = steps_.at(from);
-        step.cents = -own.cents;
-        step.transfer = work_.id;
-        request({step}, 0,
-                {.limit = own.has_limit ? std::chrono::seconds{2} : structures::duration_max},
-                [=, this](bool is_paid) {
-                  is_paid ? after(steps_.front().time, [this] { end_transfer(); }) : otherwise();
-                });
+    [[nodiscard]] pending<int> query_balance(const mail::address& of) {
+      const auto read = [this, of](const attempt_calls::taker& then) {
+        then(wire::encode(balance_in(all_.world().read(mail::read_states{{of}}).states.at(0))));
       };
-      const auto by_card
-          = [=, this] { withdraw(2, [this] { conclude({{.how = mail::ending::refused}}); }); };
-      query_balance(steps_.at(1).name) >= own.cents ? withdraw(1, by_card) : by_card();
+      return {calls_->query(of, {}, read), [](detail::open_call& call) {
+                call.note_read();
+                return wire::decode<int>(call.reply.value().view()).value();
+              }};
     }
 
-    void end_transfer() {
+    /// Returns the step that adds `cents` to the account at a position of the transfer.
+    [[nodiscard]] chain_step change_of(std::size_t position, int cents) const {
+      auto step = steps_.at(position);
+      step.cents = cents;
+      step.transfer = work_.id;
+      step.is_split = steps_.front().is_split;
+      step.declines = step.declines && cents < 0;
+      return step;
+    }
+
+    [[nodiscard]] pending<errc> withdraw(std::size_t from, int cents) {
+      const bool has_limit = steps_.front().has_limit;
+      return request({change_of(from, -cents)},
+                     {.limit = has_limit ? std::chrono::seconds{2} : structures::duration_max});
+    }
+
+    /// Takes the price from the wallet if that seems to have it, or else from the card. A split
+    /// transfer takes a part from each, which depends on the balance of the wallet.
+    task<> transfer() {
+      auto own = steps_.front();
+      if (std::exchange(steps_.front().repeats, false)) {
+        result_ = {{}, {{"fee", letter_for(steps_).body}, {"fee", {}, std::chrono::seconds{3}}}};
+        co_return;
+      }
+      if (work_.format >= 7) // the price follows `me.version()` and `me.now()`
+        own.cents += static_cast<int>(work_.version % 5 + work_.time / std::chrono::seconds{1} % 3);
+      const int balance = co_await query_balance(steps_.at(1).name);
+      std::array<int, 2> parts{own.cents, own.cents};
+      std::array ends{errc::rejected, errc::rejected};
+      if (own.is_split) {
+        parts = {1 + balance % 7, own.cents};
+        const auto from_wallet = withdraw(1, parts[0]);
+        const auto from_card = withdraw(2, parts[1]);
+        ends[1] = co_await from_card;
+        ends[0] = co_await from_wallet;
+        ++all_.events["split transfers"];
+      } else {
+        if (balance >= own.cents)
+          ends[0] = co_await withdraw(1, parts[0]);
+        if (had_no_effect(ends[0]))
+          ends[1] = co_await withdraw(2, parts[1]);
+      }
+      if (!std::ranges::all_of(ends, had_no_effect))
+        co_await sleep(own.time);
+      result_ = end_of_transfer(parts, ends);
+    }
+
+    /// Passes the money on, or returns it and declines.
+    [[nodiscard]] mail::timed_result end_of_transfer(const std::array<int, 2>& parts,
+                                                     const std::array<errc, 2>& ends) {
       const auto& own = steps_.front();
-      if (work_.failures < own.failures || own.refuses)
-        return conclude({{.how = own.refuses ? mail::ending::refused : mail::ending::crashed}});
-      auto deposit = steps_.at(3);
-      deposit.cents = own.cents;
-      deposit.transfer = work_.id;
-      conclude({{.letters = {letter_for({deposit})}}});
+      if (std::ranges::all_of(ends, had_no_effect) || own.refuses)
+        return {{.how = mail::ending::refused}};
+      if (work_.failures < own.failures)
+        return {{.how = mail::ending::crashed}};
+      const bool is_paid = std::ranges::count(ends, errc::none) == (own.is_split ? 2 : 1);
+      mail::timed_result done;
+      for (std::size_t i = 0; i < 2; ++i)
+        if (!had_no_effect(ends.at(i)))
+          done.letters.push_back(letter_for({change_of(is_paid ? 3 : i + 1, parts.at(i))}));
+      if (!is_paid && work_.format >= 7)
+        done.reason = wire::encode_reason(public_failure(errc::declined, "it is not paid"));
+      all_.events["declines"] += done.declines() ? 1 : 0;
+      return done;
     }
 
     // -- results ----------------------------------------------------------------------------------
@@ -286,6 +402,12 @@ private:
                                .state = mail::payload{wire::encode(work_.id)}}};
       if (own.sets_timer)
         done.timers.push_back({"t", letter_for({{own.name}}).body, std::chrono::seconds{1}});
+      if (const auto date = work_.time + own.alarm; own.alarm > interval{0})
+        done.timers.push_back({"alarm",
+                               letter_for({{.name = own.name, .posted = date, .date = date}}).body,
+                               {},
+                               {},
+                               date});
       conclude(std::move(done));
     }
 
@@ -315,13 +437,16 @@ private:
     std::deque<mail::timed_work> followers_;
     instant run_ends_;
     chain_steps steps_;
-    structures::detail::attempt_journal journal_;
+    std::shared_ptr<attempt_calls> calls_;
+    std::optional<detail::decided_end> decided_;
+    std::optional<mail::timed_result> result_; ///< none: the coroutine ends as a plain handler does
     instant began_;
-    mail::address awaited_;
+    std::vector<std::shared_ptr<mail::address>> awaited_; ///< empty after the reply
     bool has_doubted_ = false;
   };
 
   std::map<mail::address, std::set<const actor*>> actors_;
+  std::map<mail::message_number, interval> times_; ///< that the first attempts have seen
   /// Each thread in use has a copy.
   std::map<std::pair<const world_process*, std::string>, std::shared_ptr<bool>> pools_;
 };

@@ -340,7 +340,7 @@ private:
     const auto& name = what.of.name;
     if (what.erases)
       drop_timer(name, {}, false);
-    for (const auto& [key, body, delay, period] : what.timers) {
+    for (const auto& [key, body, delay, period, date] : what.timers) {
       drop_timer(name, key, false);
       if (body)
         accept({name, *body, delay}, key, period);

@@ -9,10 +9,12 @@
 
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/silence_reporter.hpp>
+#include <understudy/detail/engine/raft_core/calendar_keeper.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/structures/mailboxes.hpp>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -71,10 +73,35 @@ public:
     return detail::ask_of(boxes, what, read_at{index_, stamp()});
   }
 
+  [[nodiscard]] expected<bytes> result_of(const query& what) const {
+    return answer_query(boxes, what.body, {index_, stamp()});
+  }
+
   /// Replaces the state by that of its snapshot.
   void reload() {
     boxes = wire::decode<structures::mailboxes>(wire::encode(boxes).view()).value();
     boxes.use_version(format_);
+  }
+
+  // -- the calendar -------------------------------------------------------------------------------
+
+  /// Returns the true time since 1970.
+  [[nodiscard]] interval date() const { return now_.time_since_epoch() + skipped_; }
+
+  /// Moves the calendar, while the monotonic clocks and log time stand still.
+  void skip(interval time, bool has_election) {
+    skipped_ += time;
+    if (has_election) {
+      ++term_.value;
+      calendar_ = {clocks[0], election_timeout, now_};
+    }
+  }
+
+  /// Corrects all wall clocks but one. Clock 0 is that of the leader.
+  void set_clock(std::size_t which, interval ahead) {
+    wrong_.second = {}; // the leader sees the correction first, or it would know two wrong clocks
+    read_clocks();
+    wrong_ = {which, ahead};
   }
 
   // -- the leader, which has no host --------------------------------------------------------------
@@ -109,6 +136,7 @@ public:
     for (auto& one : out.notices)
       if (const auto* report = one.as<local_call>())
         static_cast<void>(apply(std::get<command>(report->body).body));
+    read_clocks();
     if (const auto due = boxes.due(); due && *due <= stamp())
       submit(mail::leave{}); // any entry shows the time
   }
@@ -120,6 +148,25 @@ public:
 
 private:
   static constexpr member_id leader{1'000};
+  static constexpr std::array<member_id, 3> clocks{{{1}, {2}, {3}}};
+
+  [[nodiscard]] calendar_time shown_by(std::size_t clock) const {
+    return calendar_time{date() + (clock == wrong_.first ? wrong_.second : interval{0})};
+  }
+
+  void read_clocks() {
+    keep_calendar();
+    for (const std::size_t peer : {1U, 2U}) {
+      calendar_.on_clock(clocks.at(peer), shown_by(peer), now_, now_);
+      keep_calendar();
+    }
+  }
+
+  /// Precedes each entry, as in the raft core.
+  void keep_calendar() {
+    if (const auto report = calendar_.step(clocks, shown_by(0), {}, now_); report && format_ >= 7)
+      boxes.apply(mail::set_calendar::of(*report), {index_, term_, stamp()});
+  }
 
   [[nodiscard]] log_time stamp() const { return {now_.time_since_epoch()}; }
   [[nodiscard]] interval latency() {
@@ -127,8 +174,9 @@ private:
   }
 
   expected<bytes> apply(const bytes& body) {
+    keep_calendar();
     view_.last.index = ++index_;
-    const applied_at at{.index = index_, .stamp = stamp()};
+    const applied_at at{.index = index_, .term = term_, .stamp = stamp()};
     while (boxes.due() && *boxes.due() <= at.stamp)
       boxes.expire(at);
     auto done = apply_command(boxes, body, at);
@@ -143,7 +191,7 @@ private:
     if (what.consistency == consistency::session && what.at_least > index_)
       polls_.emplace_back(what, then);
     else
-      answer(answer_query(boxes, what.body, {index_, stamp()}), then);
+      answer(result_of(what), then);
   }
 
   void answer(const expected<bytes>& result, const taker& then) {
@@ -155,6 +203,10 @@ private:
   std::uint32_t format_;
   instant now_{std::chrono::hours{1}};
   log_index index_{1};
+  term_number term_{1};
+  interval skipped_ = std::chrono::years{60};
+  std::pair<std::size_t, interval> wrong_;
+  detail::calendar_keeper calendar_{clocks[0], election_timeout, now_};
   std::multimap<instant, std::function<void()>> events_;
   std::vector<std::pair<query, taker>> polls_;
 

@@ -60,7 +60,7 @@ public:
     if (is_out_of_order_)
       broken.insert("A25: an account has replied as it would not with one message at a time");
     for (const auto& [id, one] : transfers_) {
-      if (one.withdrawals > 1)
+      if (one.has_paid_twice)
         broken.insert("A24: a transfer has paid twice");
       else if (one.sum != 0 && !told_.contains(id))
         broken.insert("A24: money is missing, and no operator was told");
@@ -73,7 +73,8 @@ public:
 private:
   struct transfer {
     int sum = 0;
-    int withdrawals = 0;
+    std::set<mail::address> payers; ///< only a split transfer has two
+    bool has_paid_twice = false;
   };
 
   [[nodiscard]] static int stored_balance(const mail_world& world, const mail::address& of) {
@@ -91,8 +92,10 @@ private:
     balance_of(step.name) += step.cents;
     if (step.transfer.value == 0)
       return;
-    transfers_[step.transfer].sum += step.cents;
-    transfers_[step.transfer].withdrawals += step.cents < 0 ? 1 : 0;
+    auto& own = transfers_[step.transfer];
+    own.sum += step.cents;
+    if (step.cents < 0 && !own.payers.insert(step.is_split ? step.name : "").second)
+      own.has_paid_twice = true;
   }
 
   void note(const std::vector<mail::counted_request>& listed) {

@@ -29,6 +29,10 @@ enum class cause : std::uint8_t {
   // Reasons for which a message is set aside.
   two_deaths = 11,    ///< its trial was open at the death of a host
   shared_deaths = 12, ///< a later trial was open too
+
+  // Ends of handlers.
+  declined = 13,  ///< see `mail::outcome`
+  early_end = 14, ///< the handler has returned `retry_later` or `decline` in place of its reply
 };
 
 [[nodiscard]] inline bool is_lack_of_space(cause what) {

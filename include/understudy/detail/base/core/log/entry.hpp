@@ -38,9 +38,11 @@ struct log_position {
 };
 
 /// An entry that only has a time. A new leader writes one to commit earlier entries (§5.4.2, §8).
-/// Deadlines of the state machine expire at these entries.
+/// Deadlines of the state machine expire at these entries, unless they have a `calendar`.
 struct no_op {
-  friend bool operator==(no_op, no_op) = default;
+  bytes calendar = {}; ///< the encoded command of a `calendar_report`, from protocol version 13 on
+
+  friend bool operator==(const no_op&, const no_op&) = default;
 };
 
 /// A command of the application, identified by session and number. It is applied exactly once.

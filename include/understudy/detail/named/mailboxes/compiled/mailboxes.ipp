@@ -205,6 +205,12 @@ UNDERSTUDY_SEAM std::uint64_t mailboxes::apply(const mail::report_silence& c,
   return detail::take_over_silent(all_, c, at);
 }
 
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::set_calendar& c, const applied_at& at) {
+  require_version(7);
+  all_.messages.calendar().set(c, at);
+  return true;
+}
+
 UNDERSTUDY_SEAM mail::claim::reply mailboxes::apply(const mail::claim& c, const applied_at&) {
   require_version(3);
   return detail::record_claim(all_, c);
@@ -325,6 +331,7 @@ UNDERSTUDY_SEAM void mailboxes::set_aside_submitter(const understudy::detail::ca
 
 UNDERSTUDY_SEAM void mailboxes::forget_lost_history(const applied_at& at) {
   all_.messages.renew_salt(at);
+  all_.messages.calendar().doubt();
   detail::outdate_hosts(all_, at);
 }
 

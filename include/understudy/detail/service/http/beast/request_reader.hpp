@@ -35,6 +35,7 @@ public:
   explicit request_reader(const http_limits& limits) : limits_{limits} {
     header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
     body_limit(limits.body_bytes_max);
+    request_.headers.reserve(8);
   }
 
   /// Reads the head, or else a part of the body. Returns the number of bytes that it has used. The
