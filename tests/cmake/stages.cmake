@@ -22,7 +22,7 @@ understudy_stage(modules
 
 understudy_stage(processes
   deploy.* monitoring.* namespaces.* node_program.* processes.* releases.stored_data system.*
-  example.cluster_demo* example.node.* named.few_threads node.layout_compilers
+  example.cluster_demo* example.node.* named.few_threads
   service.bad_day service.callers_service service.customers service.handlers service.repairs
   service.sales service.topics)
 
@@ -30,6 +30,9 @@ understudy_stage(manual
   docs.* example.* install.first_step install.prefix install.starter system.erasing)
 
 understudy_stage(misuse compile_fail.*)
+understudy_stage(long
+  namespaces.deploy.* node.layout_compilers node_program.quiet_watcher processes.identity
+  processes.torture system.paused_demo testing.seeds)
 understudy_stage(load node_program.scale service.overload service.ways_to_wait)
 understudy_stage(disks disks.*)
 understudy_stage(released
