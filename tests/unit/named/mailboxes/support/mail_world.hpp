@@ -102,6 +102,7 @@ public:
     wrong_.second = {}; // the leader sees the correction first, or it would know two wrong clocks
     read_clocks();
     wrong_ = {which, ahead};
+    keep_calendar(); // a step that cancels the next `skip` would hide both from the leader
   }
 
   // -- the leader, which has no host --------------------------------------------------------------
