@@ -368,6 +368,15 @@ TEST_CASE("the fields of version 13 keep their bytes") {
   check_golden("version_13_service.txt", std::vector{encode(service_report{"stock", {1, 2}}, 13)});
 }
 
+TEST_CASE("only version 13 carries the clock of a voter, and the calendar in the log") {
+  const append_reply clock{.term = {5}, .accepted = true, .calendar = interval{9}};
+  const entry dated{{6}, {5}, {}, share(no_op{bytes{"c"}})};
+  const append_entries sent{.term = {5}, .entries = std::vector{dated}};
+  check_golden("version_13_calendar.txt", std::vector<peer_message>{clock, sent}, 13);
+  CHECK(decode(encode(clock, 12), 12).value().get<append_reply>().calendar == interval{0});
+  CHECK(line_of(encode(decode(encode(sent, 13), 13).value())) == line_of(encode(sent, 13)));
+}
+
 TEST_CASE("only version 13 carries the marks of structs, and the request for a restore") {
   const members_reply sent{.marks = {2, {{"ticket", 2}}}};
   const auto marks_in = [&](std::uint32_t version) {

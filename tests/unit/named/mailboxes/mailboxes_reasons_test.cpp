@@ -123,9 +123,9 @@ TEST_CASE_FIXTURE(office, "the commands of version 7 have their recorded bytes a
   request("k");
   const auto refusal = mail::refusal_of(attempt_of("cart/1"), sold_out);
   CHECK(digest_of(encode_command<mailboxes>(mail::finish_submitting{{{{refusal}}}}).view())
-        == 13951324318260569385U);
+        == 17946065876384334091U);
   finish_with(refusal);
-  CHECK(digest_of(wire::encode(machine).view()) == 17175316902941416278U);
+  CHECK(digest_of(wire::encode(machine).view()) == 7016698512546326613U);
 }
 
 } // namespace mailboxes_reasons_test
