@@ -111,8 +111,8 @@ class serving_state final : public handler_context,
                             private attempt_calls::owner,
                             public std::enable_shared_from_this<serving_state> {
 public:
-  /// `kind` must outlive the actor `owner`.
-  serving_state(const hosted_kind& kind, caf::event_based_actor& owner,
+  /// `kind` must outlive `actor`.
+  serving_state(const hosted_kind& kind, caf::event_based_actor& actor,
                 std::shared_ptr<host_link> to, std::uint32_t in_use,
                 const std::optional<mail::payload>& stored);
   serving_state(const serving_state&) = delete;
@@ -248,7 +248,7 @@ private:
   void begin(const mail::timed_work& what, instant now);
   void deliver(const bytes& message);
   void call_member(const handler_row& handler, void* message);
-  void block(blocking_call call);
+  void block(blocking_call what);
 
   /// Discards the changes and the letters. After `retry_later`, a refusal or a crash is a deferral.
   void end_with(mail::ending how, const std::string& reason);

@@ -24,10 +24,10 @@
 
 namespace understudy::structures::detail {
 
-UNDERSTUDY_SEAM serving_state::serving_state(const hosted_kind& kind, caf::event_based_actor& owner,
+UNDERSTUDY_SEAM serving_state::serving_state(const hosted_kind& kind, caf::event_based_actor& actor,
                                              std::shared_ptr<host_link> to, std::uint32_t in_use,
                                              const std::optional<mail::payload>& stored)
-    : self{&owner}, link{std::move(to)}, kind_{kind}, table_{*kind.table},
+    : self{&actor}, link{std::move(to)}, kind_{kind}, table_{*kind.table},
       value_{*table_.types->state}, version_{in_use} {
   for (std::size_t tag = 0; tag < table_.types->messages.size(); ++tag)
     link->note_handler(tag, table_.handlers[tag].blocks, table_.handlers[tag].may_wait);
@@ -275,8 +275,8 @@ UNDERSTUDY_SEAM void serving_state::on_return(bool may_stay_open) {
     link->report_step(handler_step::returned);
 }
 
-UNDERSTUDY_SEAM void serving_state::block(blocking_call call) {
-  blocked = std::move(call);
+UNDERSTUDY_SEAM void serving_state::block(blocking_call what) {
+  blocked = std::move(what);
   link->clock.leave(self->clock().now());
   link->report_step(handler_step::needs_thread);
 }
