@@ -121,6 +121,7 @@ TEST_CASE_FIXTURE(asking, "a declined request counts, and an old reader takes it
   CHECK(ask(mail::read_answers{{7}}).answers.at(0).end().why()
         == failure{errc::declined, "no cover"});
   CHECK(reply("a", {{.how = ending::refused}}) == verdict::set_aside);
+  CHECK(is_aside_for("it was refused after its request"));
 }
 
 TEST_CASE_FIXTURE(asking, "an effect of the target's own request counts for its asker") {
