@@ -211,7 +211,7 @@ struct updating : test_support::scratch, calling {
                                      path("tar.log")};
     REQUIRE(eventually([&] { return tar.status().has_value(); }));
     std::vector<contact> seeds;
-    for (const std::string name : {"x", "y", "z"}) {
+    for (const char* name : {"x", "y", "z"}) {
       old.push_back(
           spawn_node<archive_room>(
               system,

@@ -15,7 +15,7 @@ namespace calendar_keeper_test {
 
 using namespace support;
 using namespace std::chrono_literals;
-using detail::calendar_report;
+using understudy::detail::calendar_report;
 
 constexpr interval offset = std::chrono::years{60};
 constexpr interval year = std::chrono::years{1};
@@ -39,7 +39,7 @@ struct three_clocks {
   instant now{1h};
   instant founded_at;
   std::vector<member_id> voters = ids({1, 2, 3});
-  detail::calendar_keeper keeper{{1}, 600ms, now};
+  understudy::detail::calendar_keeper keeper{{1}, 600ms, now};
 };
 
 TEST_CASE_FIXTURE(three_clocks,

@@ -47,7 +47,7 @@ TEST_CASE("a host gets the name of the caller, also after a snapshot and over th
   x.send_as("ann", "k");
   x.send_as("bob", "k");
   x.apply_and_reload(mail::renew{{1}, x.lease});
-  for (const std::string caller : {"ann", "bob"}) {
+  for (const char* caller : {"ann", "bob"}) {
     for (const bool knows_fields : {false, true}) {
       const mail::take_guarded asked{{mail::take{x.host}}, 0, knows_fields};
       const auto got = answer_query(x.machine, encode_query<structures::mailboxes>(asked))

@@ -261,7 +261,7 @@ TEST_CASE_FIXTURE(asking, "revive_many keeps the order of its ids, and names tho
 
 TEST_CASE_FIXTURE(asking, "erase_many stops once the abandoned requests fill a page") {
   std::vector<mail::message_number> ids;
-  for (const std::string name : {"k/0", "k/1", "k/2", "k/3", "k/4", "k/5", "k/6", "k/7"}) {
+  for (const char* name : {"k/0", "k/1", "k/2", "k/3", "k/4", "k/5", "k/6", "k/7"}) {
     ids.push_back(apply(mail::letter{name}));
     REQUIRE(request(name, "b", {}, std::string(60'000, 'x')) == errc::none);
     store("b");

@@ -71,7 +71,7 @@ TEST_CASE_FIXTURE(scene, "a probe that fails after a successful poll raises no d
 }
 
 TEST_CASE_FIXTURE(scene, "doubts interrupt after two seconds, and end with an idle log") {
-  for (const std::string wanted : {"", "", "interrupted"}) {
+  for (const std::string_view wanted : {"", "", "interrupted"}) {
     step_once(fail(errc::timed_out));
     probe(at(11));
     CHECK(reports == wanted);
