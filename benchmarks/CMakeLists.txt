@@ -79,7 +79,7 @@ endif()
 
 # The services that the scripts in over_http/ load.
 if(TARGET understudy::compiled_service)
-  foreach(name IN ITEMS counter_service waiting_service)
+  foreach(name IN ITEMS counter_service stadium_service waiting_service)
     add_executable(${name} EXCLUDE_FROM_ALL over_http/${name}.cpp)
     understudy_program(${name} understudy_public_code)
     target_link_libraries(${name} PRIVATE understudy::compiled_service)

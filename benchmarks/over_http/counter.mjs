@@ -1,4 +1,5 @@
-// The counter of counter_service.cpp as a virtual object of Restate:  node counter.mjs PORT
+// The kinds of counter_service.cpp and stadium_service.cpp as virtual objects of Restate:
+//   node counter.mjs PORT
 import http2 from "node:http2";
 import * as restate from "@restatedev/restate-sdk";
 
@@ -8,5 +9,18 @@ async function add(context) {
   return value;
 }
 
-const services = [restate.object({ name: "counter", handlers: { add } })];
+async function open(context, { first, count }) {
+  for (let seat = first; seat < first + count; ++seat) context.set(`${seat}`, "nobody");
+}
+
+async function hold(context, { seat, buyer }) {
+  if ((await context.get(`${seat}`)) === buyer)
+    throw new restate.TerminalError("the buyer already has this seat");
+  context.set(`${seat}`, buyer);
+}
+
+const services = [
+  restate.object({ name: "counter", handlers: { add } }),
+  restate.object({ name: "event", handlers: { open, hold }, options: { state: { preload: false } } }),
+];
 http2.createServer(restate.createEndpointHandler({ services })).listen(Number(process.argv[2]), "127.0.0.1");

@@ -53,6 +53,8 @@ public:
   virtual void call_as(std::string caller) = 0;
   virtual expected<bytes> ask(expected<name_query> what) = 0;
   virtual expected<std::vector<mail::list_aside::item>> aside() = 0;
+  /// Gives a decoded state all its entries.
+  virtual expected<void> add_entries(const mail::address& name, wire::detail::value_view state) = 0;
   virtual any_actor machine_front(member_route to, understudy::detail::request_reader read) = 0;
   virtual any_actor name_front(std::string_view name, message_encoder encode) = 0;
 };
@@ -188,7 +190,12 @@ public:
   template <structures::actor_kind K> [[nodiscard]] expected<K> state(std::string_view name) {
     namespace mail = structures::mail;
     const auto got = ask_boxes(mail::read_states{{mail::address_of<K>(name)}});
-    return got ? mail::decode_state<K>(got->states.front()) : tl::unexpected{got.error()};
+    auto own = got ? mail::decode_state<K>(got->states.front()) : tl::unexpected{got.error()};
+    if (own)
+      if (auto good = bench_->add_entries(mail::address_of<K>(name), wire::detail::view_of(*own));
+          !good)
+        return tl::unexpected{std::move(good.error())};
+    return own;
   }
 
   /// Returns the timers of a name, and the number of its waiting messages.

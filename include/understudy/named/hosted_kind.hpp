@@ -14,6 +14,7 @@
 ///   };
 /// \endcode
 
+#include <understudy/core/entry_map.hpp>
 #include <understudy/core/type_list.hpp>
 #include <understudy/detail/named/actors/member_handlers.hpp>
 #include <understudy/detail/named/mailboxes/kind_hosting.hpp>
@@ -48,6 +49,10 @@ struct kind_options {
   /// later messages run again. So set it only if the handlers have no effect outside the cluster.
   /// Tasks and blocking handlers still wait, and so do those that can return a promise.
   bool runs_ahead = false;
+  /// Maximum number of entries in all fields of one name that are stored by entry, up to 10^9.
+  std::uint32_t entries_max = 1'000'000;
+  /// Maximum number of timers of one name, up to 100,000. `named::erase` cancels all in one step.
+  std::uint32_t timers_max = 10'000;
 };
 
 } // namespace understudy::structures

@@ -9,6 +9,7 @@
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/named/mailboxes/caller_requests.hpp>
+#include <understudy/detail/named/mailboxes/entry_requests.hpp>
 #include <understudy/detail/named/mailboxes/history.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
@@ -65,14 +66,13 @@ public:
       mail::claim, mail::declare_layouts, mail::enlist, mail::report_silence, mail::send_inner,
       pause_names, resume_names, set_aside, set_state, mail::send_journaled, erase_aside,
       erase_actors, cancel_timers, mail::drop_replies, mail::report_end_timed, revive_many,
-      erase_many, mail::drop_replies_of, mail::set_calendar>;
-  using queries
-      = understudy::queries<mail::take, mail::read_answers, mail::read_states, list_aside,
-                            get_usage, mail::take_timed, list_names, list_oldest, describe_name,
-                            get_key_usage, mail::read_changes, mail::take_full, mail::read_layouts,
-                            mail::take_guarded, list_pauses, inspect_name, list_states,
-                            list_largest, mail::list_void_results, mail::read_observation,
-                            list_requests, list_delayed, mail::list_callers, mail::count_kinds>;
+      erase_many, mail::drop_replies_of, mail::set_calendar, mail::set_entries>;
+  using queries = understudy::queries<
+      mail::take, mail::read_answers, mail::read_states, list_aside, get_usage, mail::take_timed,
+      list_names, list_oldest, describe_name, get_key_usage, mail::read_changes, mail::take_full,
+      mail::read_layouts, mail::take_guarded, list_pauses, inspect_name, list_states, list_largest,
+      mail::list_void_results, mail::read_observation, list_requests, list_delayed,
+      mail::list_callers, mail::count_kinds, mail::read_entries>;
   using carrier = mail::finish_submitting;
   using silence_command = mail::report_silence;
   using end_command = mail::report_end;
@@ -103,6 +103,7 @@ public:
   [[nodiscard]] mail::read_changes::reply query(const mail::read_changes& q) const;
   [[nodiscard]] mail::read_answers::reply query(const mail::read_answers& q) const;
   [[nodiscard]] mail::read_states::reply query(const mail::read_states& q) const;
+  [[nodiscard]] mail::read_entries::reply query(const mail::read_entries& q) const;
 
   // -- hosts --------------------------------------------------------------------------------------
 
@@ -154,6 +155,7 @@ public:
   bool apply(const resume_names& c, const applied_at& at);
   bool apply(const set_aside& c, const applied_at& at);
   set_state::reply apply(const set_state& c, const applied_at& at);
+  set_state::reply apply(const mail::set_entries& c, const applied_at& at);
   erase_aside::reply apply(const erase_aside& c, const applied_at& at);
   revive_many::reply apply(const revive_many& c, const applied_at& at);
   erase_many::reply apply(const erase_many& c, const applied_at& at);

@@ -106,6 +106,30 @@ struct archive {
   std::string x_base64;
 };
 
+/// The kind of docs/developing/large-actors.md.
+struct event {
+  static constexpr std::string_view kind_name = "event";
+  struct hold {
+    int seat = 0;
+    int count = 1;
+  };
+  using messages = understudy::commands<hold>;
+  struct buyer {
+    int seat = 0;
+  };
+  using queries = understudy::queries<buyer>;
+
+  std::size_t handle(hold what) {
+    for (int seat = what.seat; seat < what.seat + what.count; ++seat)
+      buyers[seat] += "eve";
+    return buyers.size();
+  }
+  [[nodiscard]] std::string query(buyer what) const { return buyers.at(what.seat); }
+
+  understudy::entry_map<int, std::string> buyers;
+  std::string title;
+};
+
 struct actors : understudy::as_member<1, structures::mailboxes> {};
 
 struct fleet : understudy::combined<fleet, actors> {
@@ -128,7 +152,7 @@ UNDERSTUDY_MESSAGES_OF(fleet_messages, fleet, device)
 
 int main(int argc, char** argv) {
   understudy::service_options options;
-  options.admin.api = understudy::describe<fleet, device, gauge, archive>();
-  const auto start = [](understudy::service<fleet>& here) { here.host<device>(); };
+  options.admin.api = understudy::describe<fleet, device, gauge, archive, event>();
+  const auto start = [](understudy::service<fleet>& here) { here.host<device, event>(); };
   return understudy::run_service<fleet>(argc, argv, start, options);
 }

@@ -194,11 +194,13 @@ struct scene : small_cluster<office> {
     return all[20]();
   }
 
-  /// A submitted command fails its attempt, so its message is set aside with the reason.
+  /// A submitted command fails its attempt, so its message is set aside with the reason. Only a
+  /// result that exceeds a limit gives its caller a certain error.
   void expect_refusal(const order& odd, errc code, std::string_view reason) {
     const auto result = apply_among_others(odd);
     REQUIRE_FALSE(result);
-    CHECK(result.error().code == (by.is_submitted ? errc::outcome_unknown : code));
+    const bool is_set_aside = by.is_submitted && code != errc::too_large;
+    CHECK(result.error().code == (is_set_aside ? errc::outcome_unknown : code));
     CHECK_MESSAGE(result.error().detail.find(reason) != std::string::npos, result.error());
     CHECK_FALSE(result.error().detail.starts_with(' '));
     CHECK(stored().size() == 40);

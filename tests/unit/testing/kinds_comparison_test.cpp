@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <understudy/core/entry_map.hpp>
 #include <understudy/testing/compatibility.hpp>
 
 #include <doctest/doctest.h>
@@ -7,6 +8,7 @@
 
 #include <cstdint>
 #include <fstream>
+#include <map>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -128,6 +130,21 @@ TEST_CASE_FIXTURE(released, "swapped, removed and unmarked messages are reported
   CHECK(check<account<2, deposit, withdraw, ping>>()
         == doctest::Contains("lacks `kinds 1: message 3 of account = ping {} -> bool`"));
   CHECK(check<>() == doctest::Contains("version-1.txt records kinds"));
+}
+
+template <class Seats> struct hall {
+  static constexpr std::string_view kind_name = "hall";
+  using messages = commands<>;
+  Seats seats = {};
+};
+
+TEST_CASE_FIXTURE(released, "a map becomes an entry_map only with a new version") {
+  using old_hall = hall<std::map<int, int>>;
+  directory = disk.path("halls");
+  REQUIRE(check<old_hall>() == "wrote");
+  CHECK(check<hall<entry_map<int, int>>>() == doctest::Contains("the layout was"));
+  CHECK(check<hall<entry_map<int, int, 2>>>() == "wrote");
+  CHECK(check<old_hall>() == doctest::Contains("this build has only version 1"));
 }
 
 template <class Reply> struct total {

@@ -267,8 +267,11 @@ private:
           {"GET", "/admin/data/states", {{"prefix", address()}, {"after", after}}});
       if (page["items"].items.empty())
         return;
-      for (const auto& one : page["items"].items)
-        out_ << (told_.keys.as_json ? one.dump() + '\n' : state_line(one));
+      for (auto one : page["items"].items)
+        do { // a state with entries has a line for each page
+          add_entries(one, one["rest"].text);
+          out_ << (told_.keys.as_json ? one.dump() + '\n' : state_line(one));
+        } while (!one["rest"].text.empty());
       after = page["items"].items.back().bytes_in("name");
     }
   }
@@ -313,6 +316,7 @@ private:
 
   void show_actor() {
     auto actor = service_.ask_mailboxes(request{"GET", actors_path}.about(address()));
+    add_entries(actor, data_.after);
     actor.items.push_back(actor_requests{service_, address()}.awaited_by(actor));
     actor.items.push_back(delayed_messages());
     for (auto& field : actor.items)
@@ -322,6 +326,18 @@ private:
     if (actor["has_state"].text != "true" && actor["waiting"].text == "0"
         && actor["delayed"].text == "0" && actor["set_aside"].text == "0")
       service_.refuse(escaped(address()) + " has no state and no message", exit_code::unmet);
+  }
+
+  /// Replaces a state that is stored by entry with one that has a page of its entries.
+  void add_entries(json_tree& actor, const std::string& from) {
+    if (from.empty() && !actor["state"].dump().contains("\"by_entry\":true"))
+      return;
+    request asked{"GET", "/admin/data/entries/", {{"from", from}}};
+    const auto page = service_.ask_mailboxes(std::move(asked).about(actor.bytes_in("name")));
+    std::erase_if(actor.items, [](const json_tree& one) {
+      return one.name.starts_with("state") || one.name == "rest";
+    });
+    actor.items.insert(actor.items.end(), page.items.begin(), page.items.end());
   }
 
   [[nodiscard]] json_tree delayed_messages() {

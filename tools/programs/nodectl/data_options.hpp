@@ -32,7 +32,7 @@ struct data_options {
   std::optional<std::uint64_t> from = {}; ///< the first entry for `history`
   std::optional<std::uint64_t> to = {};
   std::string actor = {};
-  std::string after = {}; ///< the cursor for `follow`
+  std::string after = {}; ///< the cursor for `follow` or `actor`
   std::optional<std::uint64_t> count = {};
   std::string reason = {};
   std::optional<std::string> state = {};    ///< as JSON, or `-`
@@ -215,6 +215,9 @@ inline void add_repair_commands(CLI::App& app, data_options& o, key_options& com
     command->add_option("--member", o.member, "the tag, if several members have mailboxes");
     command->add_flag("--json", common.as_json, "print a JSON object on each line");
   }
+  app.get_subcommand("actor")
+      ->add_option("--after", o.after, "continue with the entries after an earlier page")
+      ->type_name("CURSOR");
   auto* actors = app.get_subcommand("actors");
   actors->add_flag("--state", o.with_states, "the states and their digests")->excludes("--stuck");
   actors->add_flag("--largest", o.only_largest, "the 20 actors with the most bytes")

@@ -109,9 +109,11 @@ namespace nodectl {
   auto host = escaped(actor.bytes_in("host_name"));
   if (host.empty())
     host = actor["host"].text == "0" ? "-" : "with the lease " + printable(actor["host"].text);
-  auto text = "name     " + escaped(actor.bytes_in("name")) + "\nstate    "
-              + value_text(actor, "state") + "\nhost     " + host + "\nwaiting  "
-              + actor["waiting"].dump();
+  auto text
+      = "name     " + escaped(actor.bytes_in("name")) + "\nstate    " + value_text(actor, "state");
+  if (!actor["rest"].text.empty())
+    text += "\nmore     entries: repeat this with --after " + printable(actor["rest"].text);
+  text += "\nhost     " + host + "\nwaiting  " + actor["waiting"].dump();
   if (actor["waiting"].text != "0")
     text += ", the first for " + seconds_in(actor, "age") + " with " + actor["retries"].dump()
             + " retries";
@@ -134,6 +136,8 @@ namespace nodectl {
   details.resize(actor["timers"].items.size());
   for (auto next = details.begin(); const auto& one : actor["timers"].items)
     text += "\ntimer    " + timer_text(one, *next++) + timers[one["id"].text];
+  if (timers.size() > details.size())
+    text += "\nmore     timers: see --json";
   if (actor["pause"].is == json_tree::kind::object)
     text += "\npaused   " + pause_text(actor["pause"]);
   if (actor["is_on_trial"].text == "true")

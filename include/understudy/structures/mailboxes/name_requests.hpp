@@ -74,9 +74,9 @@ struct describe_name {
     template <class Archive> void serialize(Archive& archive) { archive(id, body); }
   };
   struct reply : name_summary {
-    fencing_token host = {};    ///< of the lease of the name's host; 0: there is no host
-    std::string host_name = {}; ///< of that host's node or client; empty: unknown
-    std::vector<timer> timers = {};
+    fencing_token host = {};        ///< of the lease of the name's host; 0: there is no host
+    std::string host_name = {};     ///< of that host's node or client; empty: unknown
+    std::vector<timer> timers = {}; ///< the first `batch_max`, by their keys
     std::optional<payload> state = {};
     std::vector<message> messages = {}; ///< the first of its mailbox, as many as fit a batch
     std::uint64_t delayed = 0;          ///< including timers

@@ -95,7 +95,8 @@ struct set_aside {
   template <class Archive> void serialize(Archive& archive) { archive(id, reason); }
 };
 
-/// Returns the number that stands for a stored state in `set_state`. It is 0 for a new name.
+/// Returns the number that stands for a state without entries in `set_state`. It is 0 for a new
+/// name. `inspect_name` has that number for any state.
 [[nodiscard]] inline std::uint64_t digest_of_state(const payload* stored) {
   return stored ? digest_of(stored->data.view()) | 1 : 0;
 }

@@ -8,12 +8,14 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/containers/entry_source.hpp>
 #include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/named/mailboxes/outcome.hpp>
 #include <understudy/structures/lease.hpp>
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -67,6 +69,16 @@ struct limits {
   template <class Archive> void serialize(Archive& archive) {
     archive(state_bytes_max, message_bytes_max, letters_max, mailbox_max, bytes_max);
   }
+};
+
+/// The limits of one name that its kind can change, from version 7 on. Stored commands depend on
+/// these defaults, so they never change.
+struct name_limits {
+  std::uint32_t entries_max = 1'000'000;
+  std::uint32_t timers_max = 10'000;
+
+  friend bool operator==(const name_limits&, const name_limits&) = default;
+  template <class Archive> void serialize(Archive& archive) { archive(entries_max, timers_max); }
 };
 
 struct usage {
@@ -165,7 +177,12 @@ struct read_answers {
 struct read_states {
   struct reply {
     std::vector<std::optional<payload>> states = {};
-    template <class Archive> void serialize(Archive& archive) { archive(states); }
+    /// Of the states that have entries, by their positions.
+    std::map<std::uint64_t, understudy::detail::entry_summary> entries = {};
+    template <class Archive> void serialize(Archive& archive) {
+      archive(states);
+      understudy::detail::added_in_protocol<13>(archive, entries);
+    }
   };
   std::vector<address> names = {};
   template <class Archive> void serialize(Archive& archive) { archive(names); }
@@ -272,7 +289,7 @@ enum class ending : std::uint8_t {
   handled,
   refused,   ///< the handler returned an error, which consumes the message
   crashed,   ///< counts an attempt
-  too_large, ///< the result fits no command, so the message is set aside
+  too_large, ///< the message is set aside, unless `result::reason` has an error for its caller
 };
 
 /// The effects of an attempt.
@@ -283,7 +300,7 @@ struct result {
   std::optional<payload> state = {}; ///< none: unchanged
   bool erases = false;
   std::vector<letter> letters = {};
-  bytes reason = {}; ///< the `wire::reason` of a refusal or a decline, from version 7 on
+  bytes reason = {}; ///< the `wire::reason` for its caller, from version 7 on
 
   /// Returns true if the result commits with an error in place of its reply.
   [[nodiscard]] bool declines() const { return how == ending::handled && !reason.empty(); }
@@ -387,5 +404,6 @@ namespace understudy::structures::detail {
 
 using understudy::detail::cause;
 using understudy::detail::caused_by;
+using understudy::detail::entry_changes;
 
 } // namespace understudy::structures::detail

@@ -35,6 +35,7 @@ public:
   incident_run(std::uint64_t seed, std::uint32_t format, event_counts& seen)
       : world_{seed, format}, seen_{seen}, has_calendar_{format >= 7} {
     threads_max = random().chance(0.5) ? 256 : 2 + random().below(6);
+    value_bytes = has_calendar_ && random().chance(0.2) ? 30'000 : 100;
     world_.on_applied = std::bind_front(&incident_run::follow, this);
     world_.submit(mail::join{{1}, lease, 1}); // the first host sets the version of the kinds
     world_.submit(mail::leave{{1}});
@@ -100,6 +101,7 @@ private:
     mail::host_terms terms{lease, handle_limit, 20s, 5s, 1'000, {always_on}};
     for (const auto* kind : {"first", "middle", "last", "quick", "account", "transfer"})
       terms.kinds[kind] = {3, {100ms, 1s}, false, kind == quick_kind || kind == account_kind};
+    terms.kinds[std::string{event_kind}] = {3, {100ms, 1s}, false, true, {.entries_max = 30}};
     terms.version = 1'000;
     terms.origin = {at.id, random().next()};
     terms.contact_limit = mail_world::election_timeout;
@@ -196,6 +198,30 @@ private:
       world_.schedule(delay, [this] { world_.submit(mail::raise_version{++kinds_version_}); });
     if (random().chance(0.5))
       flood_account();
+    if (random().chance(0.7))
+      hold_seats();
+  }
+
+  /// Callers fill an event, which stores its seats by entry, up to its limits.
+  void hold_seats() {
+    const auto name = "event/" + std::to_string(random().below(2));
+    names_.insert(name);
+    for (auto left = 2 + random().below(40); left > 0; --left) {
+      const chain_step step{.name = name,
+                            .time = random().between(0ms, random().chance(0.1) ? 300ms : 2ms),
+                            .failures = random().chance(0.03) ? 1U : 0U,
+                            .seed = random().next()};
+      const auto take = [this, step](const expected<bytes>& got) {
+        const bool is_full = !got && got.error().code == errc::too_large;
+        seen_["callers of full actors"] += is_full ? 1 : 0;
+        require(!is_full || !acted.contains(step.seed),
+                "A29: a caller gets a certain error, although an attempt may have had an effect");
+      };
+      auto& from = *nodes_.at(random().below(nodes_.size())).process;
+      from.after(random().between(0ms, 400ms), [&from, step, take] {
+        from.sender.add(letter_for({step}), true, from.now() + 30s, take);
+      });
+    }
   }
 
   /// Sets an alarm, and lets the calendar or one wall clock jump. The next messages follow at once.
@@ -448,8 +474,9 @@ private:
       const auto found = world_.read(mail::inspect_name{.name = name});
       require(!found.is_on_trial && !found.pause, "A18: one incident has put a bystander on trial");
     }
-    const auto is_refused
-        = [](const auto& one) { return one.reason.starts_with("it has no caller"); };
+    const auto is_refused = [](const auto& one) {
+      return one.reason.starts_with("it has no caller") || one.reason.contains("_max ");
+    };
     require(std::exchange(has_crashed_, false) || is_storm_
                 || std::ranges::all_of(world_.read(mail::list_aside{}).items, is_refused),
             "A15: one incident without a crash has set a message aside");
@@ -492,7 +519,7 @@ private:
   std::set<std::string> broken_;
 };
 
-TEST_CASE("A7 to A9, A18, A21 to A27: an incident costs only the names that it concerns") {
+TEST_CASE("A7 to A9, A18, A21 to A29: an incident costs only the names that it concerns") {
   using test_support::number_from;
   const auto first = number_from("UNDERSTUDY_SEED", 1);
   const auto seeds = number_from("UNDERSTUDY_STRUCTURE_SEEDS", 40);
@@ -508,7 +535,8 @@ TEST_CASE("A7 to A9, A18, A21 to A27: an incident costs only the names that it c
   MESSAGE(text);
   for (const auto* event : {"crashes", "doubts", "trials", "reports during a risk", "transfers",
                             "requests of dead letters", "timed reports", "followers",
-                            "split transfers", "declines", "dates", "waits for the calendar"})
+                            "split transfers", "declines", "dates", "waits for the calendar",
+                            "changed entries", "callers of full actors", "loads of several pages"})
     CHECK_MESSAGE((seen[event] > 0 || seeds < 40), "the runs had no ", std::string{event});
 }
 

@@ -104,13 +104,13 @@ TEST_CASE_FIXTURE(office,
 TEST_CASE_FIXTURE(office, "a result with a bad timer changes no timer") {
   apply(mail::set_limits{{.letters_max = 2'000}});
   mail::timed_result full;
-  while (full.timers.size() < mail::timers_max)
+  while (full.timers.size() < mail::old_timers_max)
     full.timers.push_back({std::to_string(full.timers.size()), text(""), 1h});
   CHECK(handle("k/a", full) == verdict::done);
   CHECK(handle("k/a", sets_timer) == verdict::set_aside);
   CHECK(handle("k/a", {{}, {{"0"}, {""}}}) == verdict::set_aside);
   CHECK(handle("k/a", {{}, {{"0", text(""), -1s}}}) == verdict::set_aside);
-  CHECK(usage().delayed == mail::timers_max);
+  CHECK(usage().delayed == mail::old_timers_max);
   CHECK(handle("k/a", {{}, {{"t", text(""), 1s}, {"0"}}}) == verdict::done);
 }
 

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -43,7 +45,10 @@ UNDERSTUDY_SEAM expected<opened_state> open_state_with(const query_table& kind,
         = wire::detail::decode_layers(stored->view(), "state", state->code(), state->get());
         !read)
       return tl::unexpected{std::move(read.error())};
-  auto answer = [&kind, state = std::move(state)](const bytes& asked,
+  opened_state made{.reads_caller = kind.reads_caller};
+  if (const entry_fields fields{state->view()}; !fields.empty())
+    made.attach = std::bind_front(&entry_fields::attach, fields);
+  made.answer = [&kind, state = std::move(state)](const bytes& asked,
                                                   const asked_by& by) -> expected<bytes> {
     auto query = decode_request(kind.types->queries, asked, "query");
     if (!query)
@@ -54,7 +59,7 @@ UNDERSTUDY_SEAM expected<opened_state> open_state_with(const query_table& kind,
       return tl::unexpected{refused.why()};
     }
   };
-  return opened_state{std::move(answer), kind.reads_caller};
+  return made;
 }
 
 } // namespace understudy::detail

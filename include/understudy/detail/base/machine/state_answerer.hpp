@@ -8,6 +8,7 @@
 #include <understudy/core/errors.hpp>
 
 #include <functional>
+#include <memory>
 #include <string>
 
 namespace understudy {
@@ -21,10 +22,14 @@ struct asked_by {
 
 namespace understudy::detail {
 
+class entry_source;
+
 /// One decoded state of a kind.
 struct opened_state {
   std::function<expected<bytes>(const bytes& query, const asked_by&)> answer = {};
   bool reads_caller = false;
+  /// Takes the entries of the state. It is null for a kind without an `entry_map`.
+  std::function<void(const std::shared_ptr<const entry_source>&)> attach = {};
 };
 
 /// Decodes the state of a kind. `state` is null for a name without a state.

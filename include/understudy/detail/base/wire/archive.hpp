@@ -33,6 +33,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 
@@ -475,6 +476,18 @@ public:
     const auto taken = left_.first(size);
     left_ = left_.subspan(size);
     return taken;
+  }
+
+  /// Passes the next bytes if they equal `wanted`. Returns false otherwise.
+  [[nodiscard]] bool skip(std::string_view wanted) {
+    if (wanted.size() > left())
+      return false;
+    if (wanted.size() > left_.size())
+      extend(wanted.size());
+    if (std::memcmp(left_.data(), wanted.data(), wanted.size()) != 0)
+      return false;
+    left_ = left_.subspan(wanted.size());
+    return true;
   }
 
   /// Lets `take_shared` refer to `whole`, which is the data that this archive reads.

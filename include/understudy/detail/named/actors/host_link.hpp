@@ -113,7 +113,7 @@ class open_calls;
 struct host_link : understudy::detail::handler_trace {
   host_link(const mail::activation_start& of, singleton_lease own)
       : handler_trace{of.name}, number{of.number}, token{of.token}, lease{std::move(own)},
-        is_doubted{of.is_doubted} {}
+        first_entries{of.entries}, is_doubted{of.is_doubted} {}
   virtual ~host_link() = default;
 
   // These functions reach the host from any thread.
@@ -128,6 +128,7 @@ struct host_link : understudy::detail::handler_trace {
   generation number;
   fencing_token token;
   singleton_lease lease;
+  entry_store first_entries; ///< its actor takes them
   field_resets resets = {};
   /// Those of its messages. `type` points into them.
   std::shared_ptr<const std::vector<std::string>> type_names = nullptr;

@@ -33,7 +33,9 @@ namespace understudy::structures::detail {
     if (auto bad = check_duration("a time in pauses", pause))
       return bad;
   return first_of({check_range("attempts", o.attempts, 1, 1'000'000),
-                   check_range("threads_max", o.threads_max, 1, 10'000)});
+                   check_range("threads_max", o.threads_max, 1, 10'000),
+                   check_range("entries_max", o.entries_max, 1, 1'000'000'000),
+                   check_range("timers_max", o.timers_max, 1, 100'000)});
 }
 
 /// Gives the host the version of its service, or else that of its newest kind.
@@ -94,8 +96,11 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
       return fail(errc::invalid_option, "two kinds have the name " + one.name);
     if (const auto bad = check(one.options))
       return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
-    terms.kinds[one.name] = {one.options.attempts, one.options.pauses, one.options.retries_errors,
-                             one.options.runs_ahead};
+    terms.kinds[one.name] = {one.options.attempts,
+                             one.options.pauses,
+                             one.options.retries_errors,
+                             one.options.runs_ahead,
+                             {one.options.entries_max, one.options.timers_max}};
     for (const auto& name : one.options.always_on)
       terms.always_on.push_back(one.name + "/" + name);
   }

@@ -7,6 +7,7 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/base/wire/any_value.hpp>
 #include <understudy/detail/named/actors/handler_context.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
@@ -241,6 +242,9 @@ private:
   void start(const std::optional<mail::payload>& stored);
   void load(const std::optional<mail::payload>& stored);
   [[nodiscard]] mail::payload save() const;
+  /// Moves the changes of the entries into the effects of the open message.
+  void take_entries();
+  void use_entries(entry_store next);
   void report_stray_change();
 
   /// Begins the messages of the run in turn, as long as each of them ends at once.
@@ -261,6 +265,8 @@ private:
   const hosted_kind& kind_;
   const kind_table& table_;
   const wire::detail::any_value value_;
+  const understudy::detail::entry_fields fields_{value_.view()};
+  std::shared_ptr<const entry_store> entries_; ///< null unless the kind has an `entry_map`
   std::uint32_t version_;
   open_run run_;
   std::optional<mail::timed_work> next_; ///< of the run

@@ -32,6 +32,7 @@ UNDERSTUDY_SEAM serving_state::serving_state(const hosted_kind& kind, caf::event
   for (std::size_t tag = 0; tag < table_.types->messages.size(); ++tag)
     link->note_handler(tag, table_.handlers[tag].blocks, table_.handlers[tag].may_wait);
   start(stored);
+  use_entries(std::move(link->first_entries));
 }
 
 UNDERSTUDY_SEAM serving_state::~serving_state() = default;
@@ -62,8 +63,26 @@ UNDERSTUDY_SEAM void serving_state::load(const std::optional<mail::payload>& sto
 }
 
 UNDERSTUDY_SEAM mail::payload serving_state::save() const {
+  using enum understudy::detail::entry_field::form;
+  fields_.write_as(omitted);
   auto [data, newest] = understudy::detail::encode_kind_state(value_.view());
+  fields_.write_as(whole);
   return {std::move(data), newest};
+}
+
+UNDERSTUDY_SEAM void serving_state::take_entries() {
+  const auto encode = [this](value_view value) {
+    const auto older = as_in_use(value, false);
+    return understudy::detail::encode_kind_state(older ? older->view() : value);
+  };
+  if (entries_)
+    effects->entries
+        = fields_.take_changes(entries_.get(), current.format >= 7 ? version_ : 0, encode);
+}
+
+UNDERSTUDY_SEAM void serving_state::use_entries(entry_store next) {
+  if (!fields_.empty())
+    fields_.attach(entries_ = std::make_shared<const entry_store>(std::move(next)));
 }
 
 UNDERSTUDY_SEAM void* serving_state::state() {
@@ -307,8 +326,10 @@ UNDERSTUDY_SEAM bool serving_state::await_request(task<> handler,
 UNDERSTUDY_SEAM void serving_state::conclude() {
   if (const auto why = std::exchange(current.error, std::nullopt))
     return on_error(*why);
-  if (!effects->again.is_deferral && !current.decided && !effects->erases)
+  if (!effects->again.is_deferral && !current.decided && !effects->erases) {
+    take_entries();
     reset_later_fields();
+  }
   if (effects->again.is_deferral || current.decided)
     return end_with(mail::ending::crashed, std::string{});
   if (!current.mistake.empty())
@@ -324,6 +345,11 @@ UNDERSTUDY_SEAM void serving_state::conclude() {
     start(std::nullopt);
   } else if (auto now = save(); now.data != stored_.data) {
     effects->state = stored_ = std::move(now);
+  }
+  if (entries_) {
+    auto next = effects->erases ? entry_store{} : *entries_;
+    next.apply(effects->entries);
+    use_entries(std::move(next));
   }
   if (current.declined)
     effects->reason = wire::encode_reason(mail::with_cut_texts(*current.declined));
@@ -341,6 +367,7 @@ UNDERSTUDY_SEAM void serving_state::end_with(mail::ending how, const failure& wh
     return end_with(end->how, end->reason);
   value_.code().reset(value_.get());
   load(stored_);
+  fields_.attach(entries_);
   auto again = effects->again;
   again.is_deferral = again.is_deferral && how != mail::ending::too_large;
   if (again.is_deferral)

@@ -149,6 +149,24 @@ public:
     }
   }
 
+  expected<void> add_entries(const mail::address& name, wire::detail::value_view state) override {
+    const understudy::detail::entry_fields fields{state};
+    const auto all = std::make_shared<entry_store>();
+    for (auto from = fields.by_entry().empty() ? std::nullopt : std::optional{std::string{}};
+         from;) {
+      const mail::read_entries asked{name, {{*from, mail::batch_bytes_max}}};
+      auto got = call(context_.boxes.route, query{encode_query<mailboxes>(asked)})
+                     .map(&reply::body)
+                     .and_then(decode_reply<mail::read_entries>);
+      if (!got)
+        return tl::unexpected{got.error()};
+      all->apply({.items = std::move(got->pages.at(0).items)});
+      from = got->pages.at(0).rest;
+    }
+    fields.attach(all);
+    return {};
+  }
+
   any_actor machine_front(member_route to, understudy::detail::request_reader read) override {
     return spawn_front([this, to, read](caf::mailbox_element& message, caf::response_promise done) {
       if (understudy::detail::member_request asked; read(message, asked))
@@ -236,6 +254,7 @@ private:
   }
 
   void begin_read(name_query what, result_taker<bytes> then) {
+    what.timeout = context_.options.timeout;
     reader_.add(std::move(what), actors_.now(), [then = std::move(then)](expected<name_reply> got) {
       then(body_of(std::move(got)));
     });

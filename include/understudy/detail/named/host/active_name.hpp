@@ -13,6 +13,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace understudy::structures::detail {
@@ -65,11 +66,13 @@ struct attempt_data {
   interval charge{0};                                      ///< its part of `mail_lane::charged`
   std::uint64_t round = 0;                                 ///< in which `charge` counts
   bool has_returned = false;
-  bool has_waited = false; ///< for a thread of its pool, or for its promise
+  bool has_waited = false;  ///< for a thread of its pool, or for its promise
+  bool is_repeated = false; ///< this host has begun the handler of its first message before
   bool is_on_trial = false;
   bool goes_alone = false;               ///< the cluster has refused a batch with its command
   instant began = {};                    ///< of the open message
   std::vector<ended_message> ended = {}; ///< in the order of the mailbox
+  std::string next_page = {};            ///< the key from which it loads its entries
 };
 
 struct active_name {
@@ -87,6 +90,9 @@ struct active_name {
   generation actor_number = {};
   bool is_new = false;    ///< the actor has concluded no message
   bool has_state = false; ///< the actor has loaded or committed a state
+  /// Outlasts an actor, so that a failure loads no entries. Each load compares their digest.
+  entry_store entries = {};
+  mail::message_number last_begun = {};
   mail::turn_number newest = {};
   std::uint32_t delayed = 0; ///< messages in a row that have long waited for earlier commits
 

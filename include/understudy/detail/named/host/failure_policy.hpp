@@ -68,6 +68,7 @@ struct failure_policy {
   std::vector<interval> pauses = {};
   bool retries_errors = false;
   bool runs_ahead = false;
+  mail::name_limits limits = {};
 
   [[nodiscard]] bool retries(const mail::timed_result& what, const mail::timed_work& of) const {
     return retries_errors && is_unheard_error(what, of);
@@ -83,6 +84,9 @@ struct failure_policy {
       what.reply = bytes{understudy::detail::cut_text(what.reply.text(), mail::reason_bytes_max)};
     if (retries(what, of))
       what.how = mail::ending::crashed;
+    if (of.format >= 7 && limits != mail::name_limits{}
+        && (!what.timers.empty() || !what.entries.empty()))
+      what.limits = limits;
     if (is_failure(what))
       what.again = {pause_after(of.failures), attempts};
   }

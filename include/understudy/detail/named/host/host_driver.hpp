@@ -84,6 +84,7 @@ struct activation_start {
   std::optional<payload> state = {};
   std::uint32_t version = 1;
   bool is_doubted = false; ///< `is_held` is false until `end_doubt`
+  detail::entry_store entries = {};
 };
 
 class host_driver : public call_driver {

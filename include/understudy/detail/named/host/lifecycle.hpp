@@ -145,7 +145,14 @@ public:
     one.is_new = true;
     one.has_state = state.has_value();
     one.actor = in_.driver.start({one.name, last_actor_, one.home->token, std::move(state),
-                                  in_.version, one.home->is_doubted});
+                                  in_.version, one.home->is_doubted, one.entries});
+  }
+
+  /// The next trial need not wait for the entries of a large name.
+  void begin_paging(name_place one, instant now) {
+    if (trials_.newest == &*one)
+      trials_.newest = nullptr;
+    names_.move(one, paging, now);
   }
 
   void note_progress(instant now) { progress_at_ = now; }

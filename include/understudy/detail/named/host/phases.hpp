@@ -30,6 +30,7 @@ struct name_phases {
     begun,
     claiming,
     loading,
+    paging,
     running,
     concluded,
     finishing,
@@ -55,7 +56,7 @@ struct name_phases {
 using name_phase = name_phases::name_phase;
 
 inline constexpr std::size_t lane_phase_count = 4;
-inline constexpr std::size_t phase_count = 16;
+inline constexpr std::size_t phase_count = 17;
 
 /// Adds the groups of phases, and the table of moves.
 struct phase_rules : name_phases {
@@ -64,7 +65,7 @@ struct phase_rules : name_phases {
   /// Its message takes no place below `active_max` yet.
   static constexpr phase_set in_queue{waiting, suspect, withheld};
   /// Its message has a place, but its handler has yet to begin.
-  static constexpr phase_set prepared{claiming, loading, ready, blocked};
+  static constexpr phase_set prepared{claiming, loading, paging, ready, blocked};
   /// Its actor has the message.
   static constexpr phase_set with_handler{running, blocked};
   /// Its result is on the way to the log, and only the verdict moves it.
@@ -93,7 +94,9 @@ struct phase_rules : name_phases {
     case claiming:
       return {waiting};
     case loading:
-      return {idle, pausing, waiting, begun, claiming, loading, ready, running, blocked};
+      return {idle, pausing, waiting, begun, claiming, loading, paging, ready, running, blocked};
+    case paging:
+      return {loading, paging};
     case ready:
       return {waiting, begun, claiming, loading};
     case running:
@@ -110,7 +113,7 @@ struct phase_rules : name_phases {
 
   /// A name that is always on loads its state without a message.
   [[nodiscard]] static constexpr bool needs_message(name_phase in) {
-    return !(at_rest | phase_set{stopping, loading}).has(in);
+    return !(at_rest | phase_set{stopping, loading, paging}).has(in);
   }
 };
 

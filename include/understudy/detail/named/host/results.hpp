@@ -145,20 +145,20 @@ private:
       return in_.calls.lose(); // a restore has returned to an older version
     if (is_refused && is_single)
       return fail_command(sent.names[0], why, now);
+    if (is_too_large && is_single)
+      return fail_command(sent.names[0], caused_by(cause::beyond_limit, why.code, why.detail), now);
     const bool splits = is_refused || why.code == errc::overloaded;
     for (const auto one : sent.names) {
       auto& own = one->attempt;
       if (own.ended.size() > 1 && (is_too_large || (splits && submits(*one))))
         life_.drop_results(*one, 1, now);
-      if (auto& result = own.ended[0].result; is_too_large && is_single)
-        result = {{result.of, mail::ending::too_large, bytes{why.detail}}};
       own.goes_alone = (splits || sent.is_lone) && submits(*one);
       lone_ += own.goes_alone ? 1 : 0;
       names_.move(one, concluded, now);
     }
   }
 
-  /// Replaces the results of an attempt whose first command is refused.
+  /// Replaces the results of an attempt whose first result is refused.
   void fail_command(name_place one, failure why, instant now) {
     life_.drop_results(*one, 1, now);
     const auto [own, began, ended] = std::exchange(one->attempt.ended, {}).at(0);
@@ -166,7 +166,9 @@ private:
     understudy::detail::use_service_terms(why, first);
     const auto reason = command_refusal(
         why.application_code.empty() ? why.detail : why.detail + " (" + why.application_code + ')');
-    if (why.cause == cause::unmet_condition)
+    if (why.cause == cause::beyond_limit)
+      life_.conclude(one, {beyond_limit(*one, own.of, why, now), {}, own.again}, now);
+    else if (why.cause == cause::unmet_condition)
       life_.conclude(one,
                      {mail::refusal_of(own.of, caused_by(why.cause, errc::rejected, why.detail)),
                       {},
@@ -180,15 +182,33 @@ private:
     one->attempt.ended[0].ended = ended;
   }
 
+  /// Offers the caller a certain error, unless the handler may have had an effect while it waited,
+  /// or in an attempt that has left no trace in the log.
+  [[nodiscard]] mail::result beyond_limit(const active_name& one, const mail::attempt& of,
+                                          const failure& why, instant now) {
+    in_.remarks.add("a result of the kind " + std::string{mail::kind_in(one.name)}
+                        + " has exceeded a limit: see nodectl history",
+                    now + 10 * long_wait);
+    const bool is_certain = !one.attempt.has_waited && !one.attempt.is_repeated;
+    return {.of = of,
+            .how = mail::ending::too_large,
+            .reply = bytes{why.detail},
+            .reason = is_certain ? wire::encode_reason(why) : bytes{}};
+  }
+
   void on_verdict(active_name& one, std::size_t position, mail::verdict got, instant now) {
     const auto& result = one.attempt.ended[position].result;
     look_at_backlog(one, life_.record(one, position, outcome_of(result, got), now), now);
     if (got == mail::verdict::set_aside)
       aside_.add(one.work_at(position).id, one.name);
-    if (got == mail::verdict::done)
+    if (got == mail::verdict::done) {
       one.has_state = !result.erases && (one.has_state || result.state);
-    else if (got != mail::verdict::repeated || !result.again.is_deferral)
+      one.entries.apply(result.entries);
+      if (result.erases)
+        one.entries = {};
+    } else if (got != mail::verdict::repeated || !result.again.is_deferral) {
       one.actor = nullptr;
+    }
   }
 
   void look_at_backlog(active_name& one, const attempt_record& of, instant now) {

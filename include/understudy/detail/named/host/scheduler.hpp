@@ -50,12 +50,15 @@ public:
     }
     if (names_.count(loading) > 0 && loads_.is_free(now))
       load_states();
+    if (names_.count(paging) > 0 && pages_.is_free(now))
+      load_page();
   }
 
   /// A pool does not report that the system has threads again.
   [[nodiscard]] instant wake_time(instant now) const {
     return std::min(
-        {loads_.wake_time(now), names_.count(blocked) > 0 ? now + thread_retry : instant::max(),
+        {loads_.wake_time(now), pages_.wake_time(now),
+         names_.count(blocked) > 0 ? now + thread_retry : instant::max(),
          names_.count(waiting) > 0 && next_relief_ > now ? next_relief_ : instant::max()});
   }
 
@@ -157,6 +160,7 @@ private:
     // as having the version of that time: see `mail_store::handler_version`.
     if (auto& work = message.work; work.version == 0)
       work.version = work.format < 7 && in_.format >= 7 ? message.taken_in : in_.version;
+    one->attempt.is_repeated = std::exchange(one->last_begun, message.work.id) == message.work.id;
     one->actor->handle(message.work, in_.version);
     return true;
   }
@@ -194,13 +198,39 @@ private:
                [this](expected<mail::read_states::reply> got, instant now) {
                  names_.each_asked(loading, [&](name_place one, std::size_t position) {
                    if (got && position < got->states.size())
-                     on_loaded(one, std::move(got->states[position]), now);
+                     on_loaded(one, std::move(got->states[position]),
+                               got->entries.contains(position) ? got->entries[position].digest : 0,
+                               now);
                  });
                });
   }
 
-  /// Only a name that is always on has no message.
-  void on_loaded(name_place one, std::optional<mail::payload> state, instant now) {
+  /// Large names take turns. The entries can change meanwhile, so the state is then loaded again.
+  void load_page() {
+    auto& first = names_.list(paging).front();
+    first.asked = 1;
+    pages_.ask(mail::read_entries{first.name, {{first.attempt.next_page, mail::batch_bytes_max}}},
+               in_.known, in_.terms.lease,
+               [this](expected<mail::read_entries::reply> got, instant now) {
+                 names_.each_asked(paging, [&](name_place one, std::size_t) {
+                   if (!got)
+                     return;
+                   auto& page = got->pages.at(0);
+                   one->entries.apply({.items = std::move(page.items)});
+                   one->attempt.next_page = page.rest.value_or("");
+                   names_.move(one, page.rest ? paging : loading, now);
+                 });
+               });
+  }
+
+  /// Only a name that is always on has no message. `digest` is that of the stored entries.
+  void on_loaded(name_place one, std::optional<mail::payload> state, std::uint64_t digest,
+                 instant now) {
+    if (one->entries.digest() != digest) {
+      one->entries = {};
+      if (digest != 0)
+        return life_.begin_paging(one, now);
+    }
     one->attempt.loaded.emplace(std::move(state));
     if (one->current)
       return life_.prepare(one, now);
@@ -214,6 +244,7 @@ private:
   name_lifecycle& life_;
   const host_claims& claims_;
   mail::channel loads_{in_.calls};
+  mail::channel pages_{in_.calls};
   std::optional<clog> clog_;
   instant next_relief_ = {};
   bool is_probing_ = false;

@@ -33,8 +33,9 @@ struct command_part {
   sort is = sort::message;
   std::string actor = {};
   bytes body = {};
-  std::string sender = {}; ///< empty: the sender of the whole command
-  std::uint64_t turn = 0;  ///< the attempt whose result has this part; 0: none
+  std::string sender = {};   ///< empty: the sender of the whole command
+  std::uint64_t turn = 0;    ///< the attempt whose result has this part; 0: none
+  std::uint64_t entries = 0; ///< number of the state's entries that it writes or erases
 };
 
 using command_parts = std::vector<command_part>;

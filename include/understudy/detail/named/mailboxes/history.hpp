@@ -6,6 +6,7 @@
 
 #include <understudy/detail/named/mailboxes/caller_requests.hpp>
 #include <understudy/detail/named/mailboxes/command_part.hpp>
+#include <understudy/detail/named/mailboxes/entry_requests.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
 #include <understudy/detail/structures/combined/command_group.hpp>
@@ -57,6 +58,11 @@ inline void add_parts(command_parts& to, const structures::mail::set_state& what
                 what.kind + (what.kind.empty() ? "" : "/") + what.name, what.state.data});
 }
 
+inline void add_parts(command_parts& to, const structures::mail::set_entries& what) {
+  add_parts(to, static_cast<const structures::mail::set_state&>(what));
+  to.back().entries = what.entries.items.size();
+}
+
 inline void add_parts(command_parts& to, const structures::mail::result& what) {
   using structures::mail::ending;
   using sort = command_part::sort;
@@ -75,7 +81,9 @@ inline void add_parts(command_parts& to, const structures::mail::timed_result& w
   if (!what.command.empty())
     for (const auto& one : command_group::split(what.command))
       to.push_back({command_part::sort::command, {}, one, what.of.name});
+  const auto own = to.size();
   add_parts(to, static_cast<const structures::mail::result&>(what));
+  to[own].entries = what.entries.items.size();
   for (const auto& one : what.timers)
     if (one.body)
       to.push_back({command_part::sort::message, what.of.name, one.body->data, what.of.name});

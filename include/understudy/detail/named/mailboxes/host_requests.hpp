@@ -32,7 +32,7 @@ namespace understudy::structures::mail {
 inline constexpr std::size_t trials_max = 100;                  ///< that run at one host
 inline constexpr std::size_t open_trials_max = 10'000;          ///< including those that wait
 inline constexpr interval risk_time = std::chrono::seconds{10}; ///< see `report_end`
-inline constexpr std::size_t timers_max = 1'000;                ///< of one name
+inline constexpr std::size_t old_timers_max = 1'000;            ///< of one name, before version 7
 inline constexpr std::size_t timer_key_bytes_max = 256;
 inline constexpr std::size_t label_bytes_max = 256; ///< a longer label of a host is cut
 inline constexpr interval period_min = std::chrono::milliseconds{1};
@@ -262,11 +262,15 @@ struct retry_terms {
 struct timed_result : result {
   std::vector<timer_change> timers = {}; ///< apply in their order, and after `erases`
   retry_terms again = {};
-  bytes command = {}; ///< for the combined machine; only a `submitting_result` encodes it
+  // Only a `submitting_result` encodes the next fields.
+  bytes command = {}; ///< for the combined machine
+  understudy::detail::entry_changes entries = {};
+  std::optional<name_limits> limits = {}; ///< none: the defaults
 
   /// Returns true if only version 7 can store the result, or let its handler continue.
   [[nodiscard]] bool needs_version_7() const {
-    return declines() || again.needs_calendar || std::ranges::any_of(letters, &letter::has_date)
+    return declines() || again.needs_calendar || !entries.empty()
+           || std::ranges::any_of(letters, &letter::has_date)
            || std::ranges::any_of(timers, [](const auto& one) { return one.date != interval{0}; });
   }
 
@@ -278,7 +282,7 @@ struct timed_result : result {
     return sum;
   }
   [[nodiscard]] std::uint64_t total_bytes() const {
-    return size() + timer_bytes() + command.size();
+    return size() + timer_bytes() + command.size() + entries.total_bytes();
   }
   template <class Archive> void serialize(Archive& archive) {
     const auto repeats = [](const timer_change& one) { return one.period > interval{0}; };
@@ -296,6 +300,7 @@ struct timed_result : result {
 struct submitting_result : timed_result {
   template <class Archive> void serialize(Archive& archive) {
     archive(static_cast<timed_result&>(*this), command);
+    understudy::detail::added_in_protocol<13>(archive, entries, limits);
   }
 };
 
@@ -310,7 +315,8 @@ struct finish_submitting {
     std::vector<verdict> verdicts = {};
     /// For each result, the old text of the reason for which its command was refused. The verdict
     /// is then `outdated`, but the attempt stays open until its host reports the failure. So the
-    /// state never depends on the wording of a reason.
+    /// state never depends on the wording of a reason. From version 7 on, a result beyond a limit
+    /// takes this way too, if its caller may get a certain error.
     std::vector<std::optional<std::string>> refusals = {};
     std::map<std::uint64_t, bytes> reasons = {}; ///< of `refusals`, by position, from version 7 on
 

@@ -49,8 +49,8 @@ objection_to(mail_store& in, const mail::timed_result& r, const applied_at& at) 
 /// a run may have had any effect.
 [[nodiscard]] inline request_effect effect_of(const mail_store& in, const mail::timed_result& r,
                                               mail::message_number id) {
-  if (r.state || r.erases || !r.letters.empty() || !r.timers.empty() || !r.command.empty()
-      || !r.again.run || r.again.run->acts_outside || in.is_bound(id))
+  if (r.state || r.erases || !r.entries.empty() || !r.letters.empty() || !r.timers.empty()
+      || !r.command.empty() || !r.again.run || r.again.run->acts_outside || in.is_bound(id))
     return request_effect::lasting;
   return in.journal.of(id, &journal_step::counts).empty() ? request_effect::none
                                                           : request_effect::tolerated;

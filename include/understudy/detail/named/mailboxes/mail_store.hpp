@@ -8,6 +8,7 @@
 /// use. Otherwise each file with named actors would take twice as long to read its headers.
 
 #include <understudy/core/cow_map.hpp>
+#include <understudy/detail/base/containers/entry_store.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/named/mailboxes/answer_table.hpp>
 #include <understudy/detail/named/mailboxes/change_table.hpp>
@@ -27,6 +28,8 @@
 #include <utility>
 
 namespace understudy::structures::detail {
+
+using understudy::detail::entry_store;
 
 /// The newest `mail::claim` of a host.
 struct newest_claim {
@@ -73,6 +76,8 @@ template <class = void> struct lazy_mail_store {
 
   /// The version of the kinds when version 7 began. The handlers of older requests have seen it.
   std::uint32_t version_of_old_requests = 1;
+  cow_map<mail::address, entry_store> entries; ///< from version 7 on. Each name has a state too
+  std::uint64_t entry_bytes = 0;               ///< derived from `entries`
 
   std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
   cow_map<std::string, std::uint64_t> states_by_kind; ///< derived from `states`
@@ -98,14 +103,25 @@ template <class = void> struct lazy_mail_store {
   /// Returns true until the first host joins. Its version is then in use.
   [[nodiscard]] bool is_new() const { return slots.placement() == 0; }
 
+  /// Fails if data needs a version of the kinds that is not in use.
+  [[nodiscard]] expected<void> check_version(std::string_view what, std::uint32_t needed) const {
+    if (needed <= version || is_new())
+      return {};
+    return tl::unexpected{
+        caused_by(cause::needs_kinds, errc::version_not_in_use,
+                  std::string{what} + " needs version " + std::to_string(needed)
+                      + " of the kinds: update all hosts, and submit raise_version",
+                  needed)};
+  }
+
   [[nodiscard]] static std::uint64_t size_of(const mail::address& name,
                                              const mail::payload* state) {
     return state ? mail::item_bytes + name.size() + state->data.size() : 0;
   }
 
   [[nodiscard]] std::uint64_t total_bytes() const {
-    return state_bytes + messages.total_bytes() + answers.total_bytes() + inner_keys.usage().bytes
-           + journal.total_bytes();
+    return state_bytes + entry_bytes + messages.total_bytes() + answers.total_bytes()
+           + inner_keys.usage().bytes + journal.total_bytes();
   }
 
   /// Returns the space for handlers, which must drain their mailboxes when senders are refused.
@@ -155,7 +171,27 @@ template <class = void> struct lazy_mail_store {
 
   // -- states -------------------------------------------------------------------------------------
 
-  /// Erases the state if `next` is null.
+  [[nodiscard]] const entry_store& entries_of(const mail::address& name) const {
+    static const entry_store none;
+    const auto* found = entries.find_value(name);
+    return found ? *found : none;
+  }
+
+  /// Returns the number for `set_state::if_digest`.
+  [[nodiscard]] std::uint64_t digest_of(const mail::address& name) const {
+    return mail::digest_of_state(states.find_value(name)) + 2 * entries_of(name).digest();
+  }
+
+  void store_entries(const mail::address& name, entry_store next, const applied_at& at) {
+    entry_bytes += next.total_bytes() - entries_of(name).total_bytes();
+    if (next.size() > 0)
+      entries.insert_or_assign(name, std::move(next));
+    else
+      entries.erase(name);
+    changes.add(name, at.index);
+  }
+
+  /// Erases the state with its entries if `next` is null.
   void store_state(const mail::address& name, const mail::payload* next, const applied_at& at) {
     const auto is_large = [&](const mail::payload* one) {
       return one && mail::nears_limit(*one, limits.state_bytes_max) ? 1U : 0U;
@@ -170,6 +206,8 @@ template <class = void> struct lazy_mail_store {
       place->second = *next;
     else
       states.erase(place);
+    if (!next && entries.contains(name))
+      store_entries(name, {}, at);
     if (format >= 3)
       changes.add(name, at.index);
   }
@@ -394,7 +432,7 @@ template <class = void> struct lazy_mail_store {
       archive(journal);
     }
     if (marked & mark_of(7)) {
-      archive(version_of_old_requests);
+      archive(version_of_old_requests, entries);
       messages.serialize_dates(archive);
     } else if constexpr (Archive::is_loading::value) {
       version_of_old_requests = version;
@@ -408,6 +446,9 @@ template <class = void> struct lazy_mail_store {
       states_by_kind.clear();
       for (const auto& one : std::as_const(states))
         count_name(one.first, true);
+      entry_bytes = 0;
+      for (const auto& one : std::as_const(entries))
+        entry_bytes += one.second.total_bytes();
     }
   }
 };

@@ -4,6 +4,7 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
+#include <understudy/detail/named/mailboxes/entry_rules.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
@@ -14,6 +15,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -28,13 +31,7 @@ namespace understudy::structures::detail {
                                                   std::uint64_t limit) {
   if (auto bad = check_size(what, data.data.size(), limit_name, limit))
     return fail_publicly(errc::too_large, std::move(*bad));
-  if (data.version > in.version && !in.is_new())
-    return tl::unexpected{
-        caused_by(cause::needs_kinds, errc::version_not_in_use,
-                  std::string{what} + " needs version " + std::to_string(data.version)
-                      + " of the kinds: update all hosts, and submit raise_version",
-                  data.version)};
-  return {};
+  return in.check_version(what, data.version);
 }
 
 [[nodiscard]] inline complaint check_address(const mail_store& in, const mail::address& to) {
@@ -77,22 +74,32 @@ namespace understudy::structures::detail {
                                                  const mail::timed_result& r) {
   if (r.timers.empty())
     return {};
-  auto keys = r.erases ? std::set<std::string_view>{} : in.messages.timer_keys(r.of.name);
+  std::map<std::string, bool> exists; // after the result, for each key that it concerns
   if (const auto& ended = in.messages.first().at(r.of.turn); ended.period == interval{0})
-    keys.erase(ended.timer);
+    exists[ended.timer] = false;
   for (const auto& one : timer_changes(in, r)) {
     if (auto bad
         = check_range("the size of a timer's key", one.key.size(), 1, mail::timer_key_bytes_max))
       return fail_publicly(errc::rejected, std::move(*bad));
-    if (!one.body)
-      keys.erase(one.key);
-    else if (auto good = check_letter(in, {r.of.name, *one.body, one.delay, one.date}); !good)
-      return good;
-    else
-      keys.insert(one.key);
+    if (one.body)
+      if (auto good = check_letter(in, {r.of.name, *one.body, one.delay, one.date}); !good)
+        return good;
+    exists[one.key] = one.body.has_value();
   }
-  if (auto bad = check_range("the number of the name's timers", keys.size(), 0, mail::timers_max))
-    return fail_publicly(errc::too_large, std::move(*bad));
+  const auto before = r.erases ? 0 : in.messages.count_timers(r.of.name);
+  auto count = before;
+  for (const auto& [key, stays] : exists)
+    count
+        = count + (stays ? 1 : 0) - (before > 0 && in.messages.has_timer({r.of.name, key}) ? 1 : 0);
+  if (in.format < 7) {
+    if (auto bad = check_range("the number of the name's timers", count, 0, mail::old_timers_max))
+      return fail_publicly(errc::too_large, std::move(*bad));
+  } else if (const auto most = r.limits.value_or(mail::name_limits{}).timers_max;
+             count > before && count > most) {
+    return fail_publicly(errc::too_large, "the actor would have " + std::to_string(count)
+                                              + " timers, but the timers_max of its kind is "
+                                              + std::to_string(most));
+  }
   return {};
 }
 
@@ -144,11 +151,9 @@ inline expected<mail::message_number> accept_message(mail_store& in, mail::store
 
 inline void change_timers(mail_store& in, const mail::timed_result& r, const applied_at& at) {
   const auto& name = r.of.name;
-  if (r.erases) {
-    const auto keys = in.messages.timer_keys(name);
-    for (const auto& key : std::vector<std::string>(keys.begin(), keys.end()))
+  if (r.erases)
+    for (const auto& key : in.messages.timer_keys(name))
       in.cancel_timer({name, key}, at);
-  }
   for (const auto& one : timer_changes(in, r)) {
     const bool repeats = one.period > interval{0};
     if (in.format >= 6 && repeats && in.messages.repeats({name, one.key}, *one.body, one.period))
@@ -183,15 +188,53 @@ inline mail::verdict set_result_aside(mail_store& in, mail::turn_number turn,
   return in.outcome_of(why);
 }
 
+/// Returns true if a caller waits for the message, and the log shows no effect of any attempt. Only
+/// the host knows whether the handler has blocked or awaited.
+[[nodiscard]] inline bool may_turn_away(const mail_store& in, const mail::timed_result& r) {
+  const auto& one = in.messages.first().at(r.of.turn);
+  const bool is_awaited
+      = mail::send::item{{.delay = one.what.delay}, one.request, one.caller != holder_id{}}
+            .is_request();
+  const bool is_first_attempt = one.attempts == 0 && one.deferrals == 0 && !one.is_suspect
+                                && r.of.turn > in.slots.of(r.of.name).suspect_through;
+  return in.format >= 7 && is_awaited && is_first_attempt && r.again.run
+         && !r.again.run->acts_outside && in.journal.of(one.id, &journal_step::counts).empty();
+}
+
+/// Ends a message to a full actor as if it had never been accepted, so its key is free for a retry.
+inline mail::verdict turn_away(mail_store& in, const mail::timed_result& r, const applied_at& at) {
+  const auto how
+      = in.outcome_of(mail::with_cut_texts(wire::decode_reason(errc::too_large, r.reason)));
+  const auto message = in.messages.consume(r.of.turn, at);
+  in.answer(message, how, at);
+  in.end_request(message.id, how, request_effect::none, at);
+  in.forget(message.id);
+  return mail::verdict::done;
+}
+
 inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
-                                   const applied_at& at, const result_submitter& submit) {
-  if (const auto good = check_result(in, r); !good)
-    return set_result_aside(in, r.of.turn, good.error().detail, at);
-  const auto& first = in.messages.first().at(r.of.turn);
+                                   const applied_at& at, const result_submitter& submit,
+                                   std::optional<failure>* excess) {
   const auto& name = r.of.name;
+  auto entries = check_result(in, r).and_then([&] {
+    return entries_after(in, name, r.state ? &*r.state : nullptr, r.entries,
+                         r.limits.value_or(mail::name_limits{}).entries_max);
+  });
+  if (!entries && excess && entries.error().code == errc::too_large && may_turn_away(in, r)) {
+    in.note_void(r.of.turn, entries.error().detail, at);
+    *excess = caused_by(cause::beyond_limit, errc::too_large, entries.error().detail);
+    return mail::verdict::outdated;
+  }
+  if (!entries)
+    return set_result_aside(in, r.of.turn, entries.error().detail, at);
+  const auto& first = in.messages.first().at(r.of.turn);
   const auto before = mail_store::size_of(name, in.states.find_value(name));
-  const auto after = r.erases ? 0 : r.state ? mail_store::size_of(name, &*r.state) : before;
-  const auto freed = first.size() + before;
+  auto after = r.erases ? 0 : r.state ? mail_store::size_of(name, &*r.state) : before;
+  auto freed = first.size() + before;
+  if (*entries || r.erases) {
+    after += r.erases ? 0 : (*entries)->total_bytes();
+    freed += in.entries_of(name).total_bytes();
+  }
   const bool has_key = in.keys.is_open(first.id);
   const bool stores_reply = first.caller || has_key || in.inner_keys.is_open(first.id);
   const auto end = outcome_of_commit(in, r);
@@ -210,6 +253,8 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
     return mail::verdict::outdated;
   }
   const auto message = in.messages.consume(r.of.turn, at);
+  if (*entries)
+    in.store_entries(name, std::move(**entries), at);
   if (r.erases || r.state)
     in.store_state(name, r.erases ? nullptr : &*r.state, at);
   const bool is_asked = in.inner_keys.is_open(message.id) && !r.declines();
@@ -240,9 +285,11 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
          && (refused.request == ticket{} || how.why().cause == cause::unmet_condition);
 }
 
-/// `submit` is set if the result has a command.
+/// `submit` is set if the result has a command. `excess` may take the limit that the result has
+/// exceeded. The attempt then stays open.
 inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, const applied_at& at,
-                                  const result_submitter& submit = {}) {
+                                  const result_submitter& submit = {},
+                                  std::optional<failure>* excess = nullptr) {
   if (in.format >= 5 && precedes_restore(r.of, at) && in.is_open(r.of))
     in.slots.replace_token(r.of.name, at); // the restore may have undone the handler's requests
   if (!in.is_open(r.of)) {
@@ -254,7 +301,9 @@ inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, c
     if (const auto why = objection_to(in, r, at))
       return set_result_aside(in, turn, *why, at);
   if (r.how == mail::ending::handled)
-    return commit_result(in, r, at, submit);
+    return commit_result(in, r, at, submit, excess);
+  if (r.how == mail::ending::too_large && !r.reason.empty() && may_turn_away(in, r))
+    return turn_away(in, r, at);
   const auto reason = in.cut_reason(r.reply.text());
   if (r.how == mail::ending::refused) {
     if (in.format >= 6

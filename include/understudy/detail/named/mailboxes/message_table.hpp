@@ -15,10 +15,10 @@
 #include <understudy/structures/mailboxes/requests.hpp>
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <iterator>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -336,13 +336,21 @@ public:
 
   // -- timers -------------------------------------------------------------------------------------
 
-  /// The keys are valid until the table changes.
-  [[nodiscard]] std::set<std::string_view> timer_keys(const address& name) const {
-    std::set<std::string_view> keys;
-    for (auto i = timers_.lower_bound({name, {}}); i != timers_.end() && i->first.first == name;
-         ++i)
-      keys.insert(keys.end(), i->first.second);
+  /// Returns the first keys in ascending order.
+  [[nodiscard]] std::vector<std::string> timer_keys(const address& name,
+                                                    std::size_t most = SIZE_MAX) const {
+    std::vector<std::string> keys;
+    for (auto i = timers_.lower_bound({name, {}});
+         keys.size() < most && i != timers_.end() && i->first.first == name; ++i)
+      keys.push_back(i->first.second);
     return keys;
+  }
+
+  [[nodiscard]] bool has_timer(const timer_name& which) const { return timers_.contains(which); }
+
+  [[nodiscard]] std::uint64_t count_timers(const address& name) const {
+    const auto* found = timer_counts_.find_value(name);
+    return found ? *found : 0;
   }
 
   [[nodiscard]] message_number id_of_timer(const timer_name& which) const {
@@ -707,6 +715,8 @@ private:
                                timer{added.id, place, added.period,
                                      added.repeats() ? added.what.body.data : bytes{}})
                   .second);
+    if (!added.is_spent && !added.timer.empty())
+      ++timer_counts_[added.what.to];
   }
 
   void discount(const stored_message& removed) {
@@ -718,8 +728,9 @@ private:
     }
     if (removed.is_spent)
       spent_ticks_.erase({{removed.what.to, removed.timer}, removed.id});
-    else if (!removed.timer.empty())
-      timers_.erase({removed.what.to, removed.timer});
+    else if (!removed.timer.empty() && timers_.erase({removed.what.to, removed.timer}) > 0
+             && --timer_counts_.at(removed.what.to) == 0)
+      timer_counts_.erase(removed.what.to);
   }
 
   void count_later(mailbox& box, std::uint64_t place, const stored_message& added) {
@@ -783,6 +794,7 @@ private:
   /// The messages outside their mailboxes: with the time of their `delay_key`, or set aside.
   cow_map<std::pair<address, message_number>, std::optional<log_time>> outside_;
   cow_map<timer_name, timer> timers_;
+  cow_map<address, std::uint64_t> timer_counts_;
   cow_map<std::pair<timer_name, message_number>, std::uint64_t> spent_ticks_; ///< with their places
   cow_set<std::pair<log_time, turn_number>> arrivals_;
   cow_map<std::uint64_t, address> presses_;

@@ -80,10 +80,10 @@ description_of(const mail_store& in, const mail::address& name, log_time now) {
     found.host = in.slots.hosts().at(host).token;
     found.host_name = in.takeovers.of(host).origin.label;
   }
-  for (const auto key : in.messages.timer_keys(name)) {
-    const auto id = in.messages.id_of_timer({name, std::string{key}});
+  for (const auto& key : in.messages.timer_keys(name, mail::batch_max)) {
+    const auto id = in.messages.id_of_timer({name, key});
     const auto due = in.messages.end_of_delay(name, id).value_or(now);
-    found.timers.push_back({std::string{key}, id, std::max(due, now) - now});
+    found.timers.push_back({key, id, std::max(due, now) - now});
   }
   if (const auto* state = in.states.find_value(name))
     found.state = *state;

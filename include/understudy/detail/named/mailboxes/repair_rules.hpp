@@ -83,16 +83,21 @@ inline bool apply_set_aside(mail_store& in, const mail::set_aside& c, const appl
 /// The open attempt loses its turn. An idle actor ends at its next message, which the host finds
 /// among the `reloads`. A host without that list loses the token of the slot instead.
 inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_state& c,
-                                              const applied_at& at) {
+                                              const entry_changes& changes, const applied_at& at) {
   const auto name = with_kind(c.kind, c.name);
   refuse_if(check_address(in, name));
   const auto* before = in.states.find_value(name);
   if (const auto good = check_state(in, name, c.state); !good)
     throw refusal{good.error()};
-  const auto old_size = mail_store::size_of(name, before);
-  if (mail_store::size_of(name, &c.state) > old_size + in.free_bytes(false))
+  auto entries = entries_after(in, name, &c.state, changes, UINT64_MAX);
+  if (!entries)
+    throw refusal{entries.error()};
+  const auto& stored = in.entries_of(name);
+  const auto old_size = mail_store::size_of(name, before) + stored.total_bytes();
+  if (mail_store::size_of(name, &c.state) + (*entries ? **entries : stored).total_bytes()
+      > old_size + in.free_bytes(false))
     refuse("the state would raise the data above twice bytes_max");
-  mail::set_state::reply reply{.digest = mail::digest_of_state(before)};
+  mail::set_state::reply reply{.digest = in.digest_of(name)};
   if (before)
     reply.state = *before;
   reply.is_set = c.if_digest.value_or(reply.digest) == reply.digest;
@@ -100,6 +105,8 @@ inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_st
     in.note_void({}, "the stored state had another digest", at);
     return reply;
   }
+  if (*entries)
+    in.store_entries(name, std::move(**entries), at);
   in.store_state(name, &c.state, at);
   in.replaced.add(name, at);
   const auto& slot = in.slots.of(name);
@@ -183,8 +190,7 @@ inline mail::drop_replies_of::reply drop_key_replies(mail_store& in, std::uint64
 
 [[nodiscard]] inline mail::inspect_name::reply
 inspection_of(const mail_store& in, const mail::address& name, log_time now) {
-  mail::inspect_name::reply found{description_of(in, name, now),
-                                  mail::digest_of_state(in.states.find_value(name))};
+  mail::inspect_name::reply found{description_of(in, name, now), in.digest_of(name)};
   for (const auto& one : found.timers)
     found.timer_details.push_back(
         {in.messages.period_of({name, one.key}), in.messages.aside().contains(one.id)});
@@ -258,7 +264,7 @@ find_delayed(const mail_store& in, const mail::list_delayed& q, log_time now) {
     page.has_more = space.is_full() || page.items.size() >= q.count;
     if (page.has_more)
       break;
-    page.items.push_back({i->first, i->second, mail::digest_of_state(&i->second)});
+    page.items.push_back({i->first, i->second, in.digest_of(i->first)});
     space.add(mail_store::size_of(i->first, &i->second));
   }
   return page;
@@ -313,7 +319,8 @@ private:
   largest_names largest{q.count};
   for (auto i = in.states.lower_bound(prefix); i != in.states.end() && i->first.starts_with(prefix);
        ++i) {
-    const auto size = mail_store::size_of(i->first, &i->second);
+    const auto size
+        = mail_store::size_of(i->first, &i->second) + in.entries_of(i->first).total_bytes();
     if (const auto known = with_mail.find(i->first); known != with_mail.end())
       known->second.state_bytes = size;
     else

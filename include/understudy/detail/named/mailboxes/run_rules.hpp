@@ -9,6 +9,7 @@
 
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -19,11 +20,13 @@ class run_applier {
 public:
   run_applier(mail_store& in, const applied_at& at) : in_{in}, at_{at} {}
 
-  /// `r` must outlive this object.
-  mail::verdict apply(const mail::timed_result& r, const result_submitter& submit) {
-    const auto got = follows(r) ? apply_follower(r, submit) : apply_result(in_, r, at_, submit);
+  /// `r` must outlive this object. `excess` is that of `apply_result`.
+  mail::verdict apply(const mail::timed_result& r, const result_submitter& submit,
+                      std::optional<failure>& excess) {
+    const auto got = follows(r) ? apply_follower(r, submit, excess)
+                                : apply_result(in_, r, at_, submit, &excess);
     // A refusal leaves the state as its handler has found it, even if the message is set aside.
-    const bool holds = got == mail::verdict::done
+    const bool holds = (got == mail::verdict::done && r.how != mail::ending::too_large)
                        || (got == mail::verdict::set_aside && r.how == mail::ending::refused);
     previous_ = holds && in_.format >= 6 ? &r.of.name : nullptr;
     if (got != mail::verdict::outdated && in_.format >= 6)
@@ -41,9 +44,10 @@ private:
     return first && r.of.is_of_follower(first->id);
   }
 
-  mail::verdict apply_follower(mail::timed_result r, const result_submitter& submit) {
+  mail::verdict apply_follower(mail::timed_result r, const result_submitter& submit,
+                               std::optional<failure>& excess) {
     const auto logged = std::exchange(r.of.turn, in_.messages.mailbox_of(r.of.name).turn);
-    const auto got = apply_result(in_, r, at_, submit);
+    const auto got = apply_result(in_, r, at_, submit, &excess);
     if (const auto* noted = in_.void_results.find_value({at_.index, r.of.turn})) {
       auto why = noted->reason; // the history finds it by the turn in the log
       in_.void_results.erase({at_.index, r.of.turn});

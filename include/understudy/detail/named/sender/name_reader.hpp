@@ -20,6 +20,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -111,34 +112,76 @@ private:
       asked.names.push_back(sent.insert(sent.end(), from.extract(from.begin()))->first);
     const auto& [freshness, at_least, age_max, timeout] = how;
     driver_.call(query{encode_query<mailboxes>(asked), freshness, at_least, age_max}, timeout,
-                 [this, how, sent = std::move(sent)](const expected<reply>& got, instant) {
-                   on_states(how, sent, got);
+                 [this, how, sent = std::move(sent)](const expected<reply>& got, instant now) {
+                   on_states(how, sent, got, now);
                  });
   }
 
   /// A reply ends with a full batch, so the last names may need another call.
-  void on_states(const terms& how, const batch& sent, const expected<reply>& got) {
-    const auto found = got.map(&reply::body).and_then(decode_reply<mail::read_states>);
+  void on_states(const terms& how, const batch& sent, const expected<reply>& got, instant now) {
+    auto found = got.map(&reply::body).and_then(decode_reply<mail::read_states>);
     for (std::size_t place = 0; const auto& [name, numbers] : sent) {
-      std::optional<state_queries> state;
-      if (found && place < found->states.size())
-        state.emplace(found->states[place++]);
-      for (const auto number : numbers) {
-        if (!open_.contains(number))
-          continue;
-        if (!found)
-          on_failure(number, found.error());
-        else if (state)
-          on_state(number, *state, *got);
-        else
-          unsent_[how][name].push_back(number);
+      if (!found) {
+        on_failure(numbers, found.error());
+      } else if (place < found->states.size()) {
+        auto summary = found->entries.extract(place);
+        mail::read_entries::reply own{std::move(found->states[place++])};
+        if (summary)
+          own.summary = std::move(summary.mapped());
+        on_state(numbers, {{}, std::move(own)}, *got, std::get<3>(how), now);
+      } else {
+        for (const auto number : numbers)
+          if (open_.contains(number))
+            unsent_[how][name].push_back(number);
       }
     }
   }
 
-  void on_state(ticket number, state_queries& state, const reply& from) {
+  /// The queries that miss the same entry share their next read. All such reads share `time_left`.
+  void on_state(const std::vector<ticket>& numbers, partial_entries fetched, const reply& from,
+                interval time_left, instant now) {
+    const auto stored = std::make_shared<const partial_entries>(std::move(fetched));
+    state_queries state{stored};
+    std::map<std::string, std::vector<ticket>> waiting;
+    for (const auto number : numbers) {
+      if (!open_.contains(number))
+        continue;
+      if (const auto& got = state.run(open_.at(number).what); got && got->missing)
+        waiting[*got->missing].push_back(number);
+      else
+        on_reply(number, got, from);
+    }
+    for (auto& [key, group] : waiting) {
+      std::erase_if(group, [this](ticket number) { return !open_.contains(number); });
+      auto ranges = stored->ranges_with(key);
+      if (time_left <= interval{0})
+        ranges = fail_publicly(errc::timed_out, "the query has not got all its entries in time");
+      if (!ranges)
+        for (const auto number : group)
+          end(number, tl::unexpected{ranges.error()});
+      else if (!group.empty())
+        read_entries(group, std::move(*ranges), from, time_left, now);
+    }
+  }
+
+  /// A state that is at least as new as that of `earlier` has the consistency of the first read.
+  void read_entries(const std::vector<ticket>& numbers, partial_entries::ranges ranges,
+                    const reply& earlier, interval time_left, instant began) {
+    const mail::read_entries asked{open_.at(numbers.front()).what.to, std::move(ranges)};
+    driver_.call(query{encode_query<mailboxes>(asked), consistency::session, earlier.index},
+                 time_left, [=, this, age = earlier.age](expected<reply> got, instant now) {
+                   auto found = got.map(&reply::body).and_then(decode_reply<mail::read_entries>);
+                   if (!found)
+                     return on_failure(numbers, found.error());
+                   got->age = age;
+                   on_state(numbers, {asked.ranges, std::move(*found)}, *got,
+                            time_left - (now - began), now);
+                 });
+  }
+
+  void on_reply(ticket number, const expected<state_queries::tagged_reply>& got,
+                const reply& from) {
     auto& one = open_.at(number);
-    const auto& got = state.run(one.what);
     if (!got)
       return end(number, tl::unexpected{got.error()});
     if (std::ranges::count(one.what.known, got->tag) == 0)
@@ -151,11 +194,13 @@ private:
   }
 
   /// A wait outlasts a passing failure. The next poll reports the change again.
-  void on_failure(ticket number, const failure& why) {
-    if (const auto& one = open_.at(number); one.read_through && !log_.is_final(why.code))
-      park(number, one);
-    else
-      end(number, tl::unexpected{why});
+  void on_failure(const std::vector<ticket>& numbers, const failure& why) {
+    for (const auto number : numbers)
+      if (const auto one = open_.find(number);
+          one != open_.end() && one->second.read_through && !log_.is_final(why.code))
+        park(number, one->second);
+      else
+        end(number, tl::unexpected{why});
   }
 
   /// A node without a leader cannot tell that nothing has changed.

@@ -8,11 +8,13 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
+#include <understudy/detail/named/sender/partial_entries.hpp>
 #include <understudy/structures/mailboxes/requests.hpp>
 
 #include <cstdint>
 #include <exception>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -24,15 +26,23 @@ public:
   struct tagged_reply {
     bytes body = {};
     std::uint64_t tag = 0;
+    std::optional<std::string> missing = {}; ///< there is no reply, because it needs this entry
   };
 
-  /// `stored` must outlive this object.
-  explicit state_queries(const std::optional<mail::payload>& stored) : stored_{stored} {}
+  explicit state_queries(std::shared_ptr<const partial_entries> stored)
+      : stored_{std::move(stored)} {}
 
   [[nodiscard]] const expected<tagged_reply>& run(const understudy::detail::name_query& what) {
     if (what.answer != opener_) { // two types of one process can have the same kind_name
       opener_ = what.answer;
-      state_ = guarded([&] { return opener_(stored_ ? &stored_->data : nullptr); });
+      const auto& own = stored_->state();
+      state_ = guarded([&] { return opener_(own ? &own->data : nullptr); });
+      if (state_ && state_->attach)
+        state_->attach(stored_);
+      else if (!state_ && stored_->has_any())
+        understudy::detail::append_public(
+            state_.error(),
+            ". If the kind now has an entry_map in place of a map, update this program");
       replies_.clear();
     }
     const auto [found, is_new]
@@ -59,10 +69,12 @@ private:
     if (!state_)
       return tl::unexpected{state_.error()};
     const auto got = guarded([&] { return state_->answer(asked, by); });
+    if (auto missing = stored_->take_missing())
+      return tagged_reply{.missing = std::move(missing)};
     return got.map([](const bytes& body) { return tagged_reply{body, digest_of(body.view())}; });
   }
 
-  const std::optional<mail::payload>& stored_;
+  std::shared_ptr<const partial_entries> stored_;
   understudy::detail::state_answerer opener_ = nullptr;
   expected<understudy::detail::opened_state> state_;
   /// By the bytes of the query, and by the caller if the kind reads that.

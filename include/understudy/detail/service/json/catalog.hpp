@@ -70,6 +70,7 @@ struct catalog {
     wire::detail::shared_description state = nullptr;
     std::vector<catalog_entry> requests = {}; ///< the messages by tag, and then the queries
     const understudy::detail::kind_outline* types = nullptr;
+    bool has_entries = false; ///< its state has an `entry_map` or an `entry_set`
   };
   struct named_member {
     std::string name = {}; ///< empty: the whole state machine

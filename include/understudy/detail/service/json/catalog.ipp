@@ -7,6 +7,7 @@
 #include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
+#include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
@@ -110,6 +111,8 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
     for (const auto& row : service.kinds) {
       auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state()});
       one.types = row.types;
+      const wire::detail::any_value initial{*row.types->state};
+      one.has_entries = !understudy::detail::entry_fields{initial.view()}.empty();
       add_entries(one.requests,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::message,

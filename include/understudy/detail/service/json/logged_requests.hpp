@@ -136,6 +136,8 @@ private:
       all = "\"erased\":true";
     else if (of.is == sort::stored || of.is == sort::replaced)
       all = state_json(kind, of.body);
+    if (of.entries > 0)
+      add_to_list(all, "\"entries\":" + std::to_string(of.entries));
     return "\"fields\":{" + all + '}';
   }
 

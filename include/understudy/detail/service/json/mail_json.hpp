@@ -4,6 +4,7 @@
 /// \file
 /// Replaces the encoded states and messages in a reply of `mailboxes` with their fields.
 
+#include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
@@ -12,14 +13,34 @@
 #include <understudy/detail/service/json/json_tree.hpp>
 
 #include <algorithm>
+#include <span>
 #include <string>
+#include <vector>
 
 namespace understudy::web::detail {
 
+using understudy::detail::map_entry;
+
+/// Returns the bytes of a state that has the entries of `page`. If the kind cannot read them, the
+/// operator gets the state as it is stored.
+[[nodiscard]] inline bytes with_entries(const catalog::kind& kind, const bytes& data,
+                                        std::span<const map_entry> page) try {
+  if (!kind.has_entries)
+    return data;
+  const wire::detail::any_value state{*kind.types->state};
+  if (!wire::detail::decode_layers(data.view(), "state", state.code(), state.get(), true))
+    return data;
+  understudy::detail::entry_fields{state.view()}.show(page);
+  return wire::detail::encode_layers(state.view());
+} catch (...) {
+  return data;
+}
+
 /// Returns the field `state`, or `state_bytes` if the kind is null or cannot read it.
-[[nodiscard]] inline std::string state_json(const catalog::kind* kind, const bytes& data) {
+[[nodiscard]] inline std::string state_json(const catalog::kind* kind, const bytes& data,
+                                            std::span<const map_entry> page = {}) {
   if (kind)
-    if (auto field = json_field("state", *kind->state, data.view()))
+    if (auto field = json_field("state", *kind->state, with_entries(*kind, data, page).view()))
       return std::move(*field);
   return bytes_field("state_bytes", to_base64(data.text()));
 }
@@ -36,19 +57,35 @@ namespace understudy::web::detail {
   return bytes_field("fields_bytes", to_base64(data.text()));
 }
 
+/// Rewrites the reply to `read_entries`.
+[[nodiscard]] inline std::string entries_json(const catalog::kind* kind, const json_tree& reply) {
+  const auto& page = reply["pages"].items.at(0);
+  std::vector<map_entry> entries;
+  for (const auto& one : page["items"].items)
+    entries.push_back({one.bytes_in("key"), one.bytes_in("value")});
+  const auto& state = reply["state"];
+  return '{'
+         + (state.items.empty() ? "\"state\":null"
+                                : state_json(kind, bytes{state.bytes_in("data")}, entries))
+         + ',' + bytes_field("rest", to_base64(page.bytes_in("rest"))) + '}';
+}
+
 /// Rewrites a reply with states or messages. A list ends early at `converted_bytes_max`. A digest
 /// becomes a string, because many JSON parsers round 64-bit numbers.
 [[nodiscard]] inline std::string mail_json(const catalog& all, const json_tree& reply,
                                            const catalog::kind* kind = nullptr) {
   if (const auto* named = all.kind_of(reply.bytes_in("name") + reply.bytes_in("to")))
     kind = named;
+  if (!reply["pages"].items.empty())
+    return entries_json(kind, reply);
   std::string text;
   for (const auto& item : reply.items) {
     if (reply.is == json_tree::kind::array && text.size() > converted_bytes_max)
       break;
-    if (!item.items.empty() && (item.name == "state" || item.name == "body"))
-      add_to_list(text, (item.name == "state" ? state_json
-                                              : message_json)(kind, bytes{item.bytes_in("data")}));
+    if (!item.items.empty() && item.name == "state")
+      add_to_list(text, state_json(kind, bytes{item.bytes_in("data")}));
+    else if (!item.items.empty() && item.name == "body")
+      add_to_list(text, message_json(kind, bytes{item.bytes_in("data")}));
     else if (item.name == "digest")
       add_to_list(text, bytes_field(item.name, item.text));
     else

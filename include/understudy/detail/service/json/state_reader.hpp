@@ -9,15 +9,19 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
+#include <understudy/detail/base/machine/entry_fields.hpp>
+#include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/conversion.hpp>
 #include <understudy/detail/service/json/converter.hpp>
 #include <understudy/detail/service/json/json_tree.hpp>
 
 #include <algorithm>
+#include <cstdint>
 #include <exception>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 namespace understudy::web::detail {
@@ -75,9 +79,35 @@ private:
   bool allows_gaps_;
 };
 
+struct given_state : converted_value {
+  understudy::detail::entry_changes entries = {};
+  std::vector<std::uint8_t> kept = {}; ///< as in `set_entries`
+
+  /// Returns the fields of `set_state`, or those of `set_entries`.
+  [[nodiscard]] std::string as_json(bool has_entries) const {
+    const auto state = "\"state\":{" + bytes_field("data", data.text())
+                       + ",\"version\":" + std::to_string(version) + '}';
+    if (!has_entries)
+      return state;
+    const auto list_of = [](const std::vector<std::uint8_t>& numbers) {
+      std::string all;
+      for (const auto number : numbers)
+        add_to_list(all, std::to_string(number));
+      return '[' + all + ']';
+    };
+    std::string items;
+    for (const auto& [key, value] : entries.items)
+      add_to_list(items, '{' + bytes_field("key", key)
+                             + (value ? ',' + bytes_field("value", *value) : "") + '}');
+    return state + ",\"kept\":" + list_of(kept)
+           + ",\"entries\":{\"cleared\":" + list_of(entries.cleared) + ",\"items\":[" + items
+           + "],\"version\":" + std::to_string(entries.version) + '}';
+  }
+};
+
 /// Returns the state of the actor KIND/NAME as a host would store it. Missing fields get their
 /// initial values if the actor `is_new`.
-[[nodiscard]] inline expected<converted_value>
+[[nodiscard]] inline expected<given_state>
 read_state(const catalog& all, const std::string& address, const std::string& json, bool is_new) {
   const auto* kind = all.kind_of(address);
   if (!kind || address == kind->name + '/')
@@ -86,15 +116,19 @@ read_state(const catalog& all, const std::string& address, const std::string& js
                              + "' must be KIND/NAME, with a kind that admin.api describes");
   auto made = bytes_from_json(*kind->state, json, true);
   if (!made)
-    return made;
+    return tl::unexpected{std::move(made.error())};
   try {
     field_checker{is_new}.check(*kind->state, parse_json_tree(json).value());
     const wire::detail::any_value state{*kind->types->state};
     return wire::detail::decode_value_in(made->version, made->data.view(), "the state",
                                          state.reader())
         .map([&] {
-          std::tie(made->data, made->version) = understudy::detail::encode_kind_state(state.view());
-          return *made;
+          const understudy::detail::entry_fields fields{state.view()};
+          given_state own{*made,
+                          fields.take_changes(nullptr, 0, understudy::detail::encode_kind_state),
+                          fields.by_entry()};
+          std::tie(own.data, own.version) = understudy::detail::encode_kind_state(state.view());
+          return own;
         });
   } catch (const conversion_failure& failed) {
     return tl::unexpected{failed.why};

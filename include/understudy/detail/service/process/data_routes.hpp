@@ -63,6 +63,9 @@ public:
        "`member`, `if_digest`, `timeout`",
        "replaces the state of a named actor, and returns the old state",
        {.takes = "object", .gives = "OldState"}},
+      {"GET", data + "entries/", true, "KIND/NAME", to(&data_routes::show_entries),
+       "`member`, `from`, `consistency`, `max_age`, `at_least`, `timeout`",
+       "returns the state of a named actor with a page of its entries; `rest` is the next `from`"},
       {"GET", data + "states", false, "", to(&data_routes::show_states),
        "`member`, `prefix`, `after`, `consistency`, `max_age`, `at_least`, `timeout`",
        "returns a page of the states of named actors; an empty page is the last",
@@ -194,6 +197,16 @@ private:
     ask_mailboxes("inspect_name", {{"name", rest_of(asked)}}, asked, reply);
   }
 
+  void show_entries(const http_request& asked, const http_reply& reply) {
+    const auto from = from_base64(asked.parameter("from").value_or(""));
+    if (!from)
+      return reply(error_answer("invalid_option", "from must be the `rest` of an earlier page"));
+    auto plain = asked;
+    std::erase_if(plain.query, [](const name_value& one) { return one.first == "from"; });
+    ask_mailboxes("read_entries", {{"name", rest_of(asked)}}, std::move(plain), reply,
+                  "\"ranges\":[{" + bytes_field("from", *from) + ",\"size\":4096}]");
+  }
+
   void show_states(const http_request& asked, const http_reply& reply) {
     ask_mailboxes("list_states",
                   {{"prefix", asked.parameter("prefix").value_or("")},
@@ -213,10 +226,10 @@ private:
       return reply(error_answer(state.error(), may_be_retry(asked)));
     // The state may have secrets, or data that must be erasable.
     log("set-state", rest_of(asked) + ", " + std::to_string(asked.body.size()) + " bytes");
-    ask_mailboxes("set_state", fields, asked, reply,
-                  "\"state\":{" + bytes_field("data", state->data.text())
-                      + ",\"version\":" + std::to_string(state->version) + '}',
-                  state->newest);
+    const bool has_entries = !state->kept.empty()
+                             || (!state->entries.empty() && admin_.status().protocol_version >= 13);
+    ask_mailboxes(has_entries ? "set_entries" : "set_state", fields, asked, reply,
+                  state->as_json(has_entries), state->newest);
   }
 
   void show_aside(const http_request& asked, const http_reply& reply) {

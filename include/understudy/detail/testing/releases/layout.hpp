@@ -8,6 +8,7 @@
 /// layouts carry their rank in the declaration, so that a swap in `serialize` changes the text. An
 /// added field carries its version and its initial value.
 
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/describe.hpp>
 #include <understudy/detail/testing/releases/hex.hpp>
 
@@ -63,8 +64,11 @@ private:
       return "expected<" + text_of(type.parts.front()) + ">";
     case form::variant:
       return "variant<" + parts_of(type) + ">";
-    case form::tuple:
     case form::record:
+      if (is_whole_container(type))
+        return text_of(type.parts.front());
+      [[fallthrough]];
+    case form::tuple:
       return "{" + parts_of(type) + "}";
     case form::array:
       return std::to_string(type.size) + " of " + parts_of(type);
@@ -76,6 +80,13 @@ private:
     default:
       return "opaque";
     }
+  }
+
+  /// Before its version, an `entry_map` has the layout of the `std::map` that it replaces.
+  [[nodiscard]] static bool is_whole_container(const description& type) {
+    return type.parts.size() == 1 && type.type
+           && understudy::detail::readable_name(*type.type)
+                  .starts_with("understudy::detail::entry_container<");
   }
 
   /// Returns the layouts of the parts, with commas between them.

@@ -10,6 +10,7 @@
 
 #include "unit/named/mailboxes/support/mail_process.hpp"
 #include "unit/named/mailboxes/support/mail_world.hpp"
+#include "unit/named/mailboxes/support/twin_seats.hpp"
 
 #include <algorithm>
 #include <array>
@@ -48,13 +49,14 @@ struct chain_step {
   bool repeats = false;               ///< a transfer only sets a periodic timer for itself
   int found = 0;                      ///< in the reply of an account: the balance that it has seen
   bool is_split = false;              ///< a transfer asks the wallet and the card at once
-  bool declines = false; ///< an account commits with an error, so the transfer returns the money
-  interval posted{0};    ///< the true date of its acceptance, if the handler reads its time
-  interval alarm{0};     ///< sets a timer for a date that lies so far ahead
-  interval date{0};      ///< of the timer that has sent it
+  bool declines = false;  ///< an account commits with an error, so the transfer returns the money
+  interval posted{0};     ///< the true date of its acceptance, if the handler reads its time
+  interval alarm{0};      ///< sets a timer for a date that lies so far ahead
+  interval date{0};       ///< of the timer that has sent it
+  std::uint64_t seed = 0; ///< of the handler at an event
   template <class Archive> void serialize(Archive& archive) {
     archive(name, time, checks_hold, sets_timer, refuses, crashes, cents, transfer, failures,
-            has_limit, repeats, found, is_split, declines, posted, alarm, date);
+            has_limit, repeats, found, is_split, declines, posted, alarm, date, seed);
   }
 };
 
@@ -69,9 +71,10 @@ using chain_steps = std::vector<chain_step>;
 class chain_handlers {
 protected:
   static constexpr interval handle_limit = std::chrono::seconds{30};
-  /// Only the handlers of these two kinds need no thread of a pool.
+  /// Only the handlers of these three kinds need no thread of a pool.
   static constexpr std::string_view quick_kind = "quick";
   static constexpr std::string_view account_kind = "account";
+  static constexpr std::string_view event_kind = "event";
 
   virtual ~chain_handlers() = default;
 
@@ -91,6 +94,8 @@ protected:
   std::uint64_t doubts = 0;    ///< that handlers have seen
   std::uint64_t followers = 0; ///< that have run ahead
   std::map<std::string_view, std::uint64_t> events;
+  std::size_t value_bytes = 1;   ///< at an event
+  std::set<std::uint64_t> acted; ///< the seeds of the messages that may have had an outside effect
 
 private:
   using handler_step = structures::detail::handler_step;
@@ -102,16 +107,20 @@ private:
     actor(chain_handlers& all, world_process& in, mail::activation_start what)
         : all_{all}, in_{in}, start_{std::move(what)} {
       all_.actors_[start_.name].insert(this);
+      all_.events["loads of several pages"] += start_.entries.total_bytes() > mail::batch_bytes_max;
       check_sole();
     }
     actor(const actor&) = delete;
     actor& operator=(const actor&) = delete;
     ~actor() override { all_.actors_[start_.name].erase(this); }
 
-    void handle(const mail::timed_work& what, std::uint32_t) override {
+    void handle(const mail::timed_work& what, std::uint32_t version) override {
+      version_ = version;
       followers_ = {what.followers.begin(), what.followers.end()};
       run_ends_ = in_.now() + structures::detail::thread_slice;
       open(what);
+      if (mail::kind_in(start_.name) == event_kind)
+        return run_first_at_event();
       const bool blocks = mail::kind_in(start_.name) != quick_kind && !is_account();
       report(blocks ? handler_step::needs_thread : handler_step::returned);
       if (!blocks)
@@ -154,7 +163,31 @@ private:
       work_ = what;
       steps_ = wire::decode<chain_steps>(what.body.view()).value();
       began_ = in_.now();
-      has_doubted_ = false;
+      has_doubted_ = acts_outside_ = false;
+    }
+
+    /// Each attempt decides anew whether it awaits something, or takes its key.
+    void run_first_at_event() {
+      auto& random = all_.world().random;
+      const bool awaits = random.chance(0.05);
+      acts_outside_ = random.chance(0.1);
+      if (awaits)
+        report(handler_step::returned);
+      if ((awaits || acts_outside_) && !in_.is_dead())
+        all_.acted.insert(steps_.front().seed);
+      run();
+    }
+
+    void hold_seats() {
+      if (work_.failures < steps_.front().failures)
+        return conclude({{.how = mail::ending::crashed}});
+      if (!seats_)
+        seats_.emplace(start_.state, start_.entries);
+      auto done
+          = seats_->handle(steps_.front().seed, all_.value_bytes, work_.format >= 7 ? version_ : 0);
+      all_.require(seats_->agrees, "A28: a container differs from its twin");
+      all_.events["changed entries"] += done.entries.items.size();
+      conclude(std::move(done));
     }
 
     [[nodiscard]] bool is_held() const { return in_.is_held() && !start_.is_doubted; }
@@ -189,6 +222,8 @@ private:
           conclude({{.how = mail::ending::crashed}, {}, mail::retry_terms::cut_short()});
         else if (is_account())
           book();
+        else if (mail::kind_in(start_.name) == event_kind)
+          hold_seats();
         else if (steps_.size() > 1)
           begin(steps_.front().cents != 0 ? transfer() : ask());
         else
@@ -417,6 +452,8 @@ private:
       what.of = work_.of;
       if (what.how != mail::ending::crashed)
         what.again = mail::retry_terms::of_run(start_.number.value);
+      if (what.again.run)
+        what.again.run->acts_outside = acts_outside_;
       if (what.how == mail::ending::crashed || followers_.empty() || has_doubted_ || !in_.is_held()
           || in_.now() >= run_ends_)
         return in_.host->on_handled(start_.number, std::move(what), in_.now());
@@ -443,6 +480,9 @@ private:
     instant began_;
     std::vector<std::shared_ptr<mail::address>> awaited_; ///< empty after the reply
     bool has_doubted_ = false;
+    bool acts_outside_ = false;
+    std::uint32_t version_ = 1; ///< of the kinds
+    std::optional<twin_seats> seats_;
   };
 
   std::map<mail::address, std::set<const actor*>> actors_;

@@ -31,8 +31,9 @@ enum class cause : std::uint8_t {
   shared_deaths = 12, ///< a later trial was open too
 
   // Ends of handlers.
-  declined = 13,  ///< see `mail::outcome`
-  early_end = 14, ///< the handler has returned `retry_later` or `decline` in place of its reply
+  declined = 13,     ///< see `mail::outcome`
+  early_end = 14,    ///< the handler has returned `retry_later` or `decline` in place of its reply
+  beyond_limit = 15, ///< its result has exceeded a limit
 };
 
 [[nodiscard]] inline bool is_lack_of_space(cause what) {

@@ -123,10 +123,16 @@ UNDERSTUDY_SEAM mail::read_states::reply mailboxes::query(const mail::read_state
   mail::batch_space space;
   for (auto name = q.names.begin(); name != q.names.end() && !space.is_full(); ++name) {
     const auto* state = all_.states.find_value(*name);
+    if (const auto* entries = all_.entries.find_value(*name))
+      found.entries[found.states.size()] = entries->summary();
     found.states.push_back(state ? std::optional{*state} : std::nullopt);
     space.add(detail::mail_store::size_of(*name, state));
   }
   return found;
+}
+
+UNDERSTUDY_SEAM mail::read_entries::reply mailboxes::query(const mail::read_entries& q) const {
+  return detail::find_entries(all_, q);
 }
 
 UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::join& c, const applied_at& at) {
@@ -291,30 +297,35 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
                          const understudy::detail::carried_applier& apply_carried) {
   require_version(3);
   carrier::reply reply;
+  const auto note_refusal = [&](const failure& why) {
+    reply.refusals.back() = all_.cut_reason(understudy::detail::old_texts::write_result(why));
+    if (all_.format >= mail::reasons_since)
+      reply.reasons[reply.refusals.size() - 1] = wire::encode_reason(mail::with_cut_texts(why));
+  };
   const detail::result_submitter submit = [&](const bytes& submitted) {
     const auto done
         = all_.format >= 4
               ? apply_carried(understudy::detail::command_group::split_marked(submitted))
               : apply_carried({&submitted, 1});
     if (!done)
-      reply.refusals.back()
-          = all_.cut_reason(understudy::detail::old_texts::write_result(done.error()));
-    if (!done && all_.format >= mail::reasons_since)
-      reply.reasons[reply.refusals.size() - 1]
-          = wire::encode_reason(mail::with_cut_texts(done.error()));
+      note_refusal(done.error());
     return done.has_value();
   };
   const detail::result_submitter without_command;
   detail::run_applier results{all_, at};
   for (const auto& one : c.results) {
     reply.refusals.emplace_back();
+    std::optional<failure> excess;
     try {
-      reply.verdicts.push_back(results.apply(one, one.command.empty() ? without_command : submit));
+      reply.verdicts.push_back(
+          results.apply(one, one.command.empty() ? without_command : submit, excess));
     } catch (understudy::detail::carried_failure& failed) {
       failed.submitter = one.of.name;
       failed.attempt = one.of.turn.value;
       throw;
     }
+    if (excess)
+      note_refusal(*excess);
     all_.messages.offer_space(all_.free_bytes(), at);
   }
   return reply;
@@ -481,7 +492,17 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const set_aside& c, const applied_at& at) 
 
 UNDERSTUDY_SEAM mail::set_state::reply mailboxes::apply(const set_state& c, const applied_at& at) {
   require_version(5);
-  return detail::apply_set_state(all_, c, at);
+  return detail::apply_set_state(all_, c, {}, at);
+}
+
+UNDERSTUDY_SEAM mail::set_state::reply mailboxes::apply(const mail::set_entries& c,
+                                                        const applied_at& at) {
+  require_version(7);
+  for (const auto number : c.kept)
+    if (all_.entries_of(detail::with_kind(c.kind, c.name)).count(number) == 0)
+      refuse("a container with by_entry has no stored entries: set by_entry to false, and list all "
+             "its items");
+  return detail::apply_set_state(all_, c, c.entries, at);
 }
 
 UNDERSTUDY_SEAM mail::list_pauses::reply mailboxes::query(const list_pauses&,
