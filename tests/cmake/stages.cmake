@@ -24,7 +24,7 @@ understudy_stage(processes
   deploy.* monitoring.* namespaces.* node_program.* processes.* releases.stored_data system.*
   example.cluster_demo* example.node.* named.few_threads
   service.bad_day service.callers_service service.customers service.handlers service.repairs
-  service.sales service.topics)
+  service.reshaped service.sales service.topics)
 
 understudy_stage(manual
   docs.* example.* install.first_step install.prefix install.starter system.erasing)

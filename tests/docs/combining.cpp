@@ -153,18 +153,6 @@ struct office {
 };
 static_assert(understudy::state_machine<office>);
 
-struct account {
-  std::int32_t cents = 0;
-  std::int64_t more_cents = 0;
-  using added = understudy::added_fields<2, understudy::must_wait, &account::more_cents>;
-
-  [[nodiscard]] std::int64_t balance() const { return cents + more_cents; }
-  void set_balance(std::int64_t all) {
-    cents = static_cast<std::int32_t>(std::clamp<std::int64_t>(all, INT32_MIN, INT32_MAX));
-    more_cents = all - cents;
-  }
-};
-
 } // namespace evolving
 
 } // namespace combining

@@ -95,6 +95,11 @@ understudy_test(service.handlers
 understudy_test(service.sales
   "${tests}/system/service/sales" $<TARGET_FILE:handlers_service> ${nodectl})
 
+add_executable(reshaped_service "${tests}/system/service/reshaped_service.cpp")
+target_link_libraries(reshaped_service PRIVATE understudy_dev understudy::compiled_service)
+understudy_test(service.reshaped
+  "${tests}/system/service/reshaped" $<TARGET_FILE:reshaped_service> ${nodectl})
+
 add_executable(overload_service "${tests}/system/service/overload_service.cpp")
 understudy_program(overload_service understudy_public_code)
 target_link_libraries(overload_service PRIVATE understudy::compiled_service)

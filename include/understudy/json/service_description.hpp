@@ -140,15 +140,26 @@ struct kind_row {
   type_describer state = nullptr;
   std::span<const request_row> messages = {};
   std::span<const request_row> queries = {};
-  state_answerer answer = nullptr; ///< null: the kind has no queries
+  state_answerer answer = nullptr;    ///< null: the kind has no queries
+  const kind_row* previous = nullptr; ///< it has only the state
 };
+
+template <class Kind> consteval kind_row state_row_of();
+template <class Kind> inline constexpr kind_row state_row = state_row_of<Kind>();
+
+template <class Kind> consteval kind_row state_row_of() {
+  kind_row row{Kind::kind_name, &outline_of_kind<Kind>, describe_initial<Kind>};
+  if constexpr (has_previous<Kind>)
+    row.previous = &state_row<typename Kind::previous>;
+  return row;
+}
 
 template <class Kind> consteval kind_row kind_row_of() {
   kind_row row;
   if constexpr (explain_kind<Kind>()) {
-    row = {Kind::kind_name, &outline_of_kind<Kind>, describe_initial<Kind>,
-           request_rows<Kind, typename Kind::messages>,
-           request_rows<Kind, typename queries_of<Kind>::type>};
+    row = state_row_of<Kind>();
+    row.messages = request_rows<Kind, typename Kind::messages>;
+    row.queries = request_rows<Kind, typename queries_of<Kind>::type>;
     if constexpr (queries_traits<Kind>::size > 0)
       row.answer = open_state<Kind>;
   }

@@ -53,8 +53,9 @@ public:
   virtual void call_as(std::string caller) = 0;
   virtual expected<bytes> ask(expected<name_query> what) = 0;
   virtual expected<std::vector<mail::list_aside::item>> aside() = 0;
-  /// Gives a decoded state all its entries.
-  virtual expected<void> add_entries(const mail::address& name, wire::detail::value_view state) = 0;
+  /// Reads a stored state with all its entries into the initial `state`.
+  virtual expected<void> load(const mail::address& name, const kind_outline& types, void* state)
+      = 0;
   virtual any_actor machine_front(member_route to, understudy::detail::request_reader read) = 0;
   virtual any_actor name_front(std::string_view name, message_encoder encode) = 0;
 };
@@ -188,14 +189,10 @@ public:
 
   /// Returns the stored state, or the initial state of a new name.
   template <structures::actor_kind K> [[nodiscard]] expected<K> state(std::string_view name) {
-    namespace mail = structures::mail;
-    const auto got = ask_boxes(mail::read_states{{mail::address_of<K>(name)}});
-    auto own = got ? mail::decode_state<K>(got->states.front()) : tl::unexpected{got.error()};
-    if (own)
-      if (auto good = bench_->add_entries(mail::address_of<K>(name), wire::detail::view_of(*own));
-          !good)
-        return tl::unexpected{std::move(good.error())};
-    return own;
+    K own{};
+    return bench_
+        ->load(structures::mail::address_of<K>(name), understudy::detail::outline_of_kind<K>, &own)
+        .map([&] { return std::move(own); });
   }
 
   /// Returns the timers of a name, and the number of its waiting messages.

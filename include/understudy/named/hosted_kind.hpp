@@ -63,6 +63,7 @@ struct understudy::detail::kind_table {
   const kind_outline* types = nullptr;
   const structures::detail::handler_row* handlers = nullptr; ///< one for each message
   structures::kind_options (*options)() = nullptr;           ///< null: the defaults
+  const kind_table* previous = nullptr;
 };
 
 namespace understudy::structures {
@@ -82,6 +83,12 @@ template <class K, class... Ms, class... Shared> struct member_rows<K, commands<
   static constexpr handler_row all[]{member_row<K, Ms, Shared...>()..., {}};
 };
 
+template <class K, class... Shared> consteval kind_table make_table();
+
+/// The table of a kind whose handlers are its member functions.
+template <class K, class... Shared>
+inline constexpr kind_table table_of = make_table<K, Shared...>();
+
 template <class K, class... Shared> consteval kind_table make_table() {
   static_assert(
       requires { K::hosting(); } || !requires(K state) { kind_options{state.hosting()}; },
@@ -92,12 +99,10 @@ template <class K, class... Shared> consteval kind_table make_table() {
             member_rows<K, typename K::messages, Shared...>::all};
   if constexpr (requires { K::hosting(); })
     made.options = options_of<K>;
+  if constexpr (understudy::detail::has_previous<K>)
+    made.previous = &table_of<typename K::previous, Shared...>;
   return made;
 }
-
-/// The table of a kind whose handlers are its member functions.
-template <class K, class... Shared>
-inline constexpr kind_table table_of = make_table<K, Shared...>();
 
 /// Makes the behavior of an actor in the long form: see named/named_self.hpp.
 struct behavior_maker;
@@ -111,7 +116,10 @@ struct hosted_kind {
   /// Internal. `objects` has the addresses of the shared objects.
   hosted_kind(const detail::kind_table& of, std::vector<void*> objects)
       : name{of.name}, options{of.options ? of.options() : kind_options{}}, types{of.types},
-        table{&of}, shared{std::move(objects)} {}
+        table{&of}, shared{std::move(objects)} {
+    if (of.previous)
+      previous = std::make_shared<const hosted_kind>(*of.previous, shared);
+  }
 
   std::string name = {};
   kind_options options = {};
@@ -122,6 +130,7 @@ struct hosted_kind {
   std::vector<void*> shared = {};
   std::shared_ptr<const void> kept = nullptr; ///< owns the shared objects, unless it is null
   std::shared_ptr<const detail::behavior_maker> long_form = nullptr;
+  std::shared_ptr<const hosted_kind> previous = nullptr; ///< has the earlier struct
 };
 
 /// Returns `kind<K>` for each kind, for the bench or `spawn_host`. All kinds refer to the same

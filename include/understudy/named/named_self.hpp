@@ -309,4 +309,12 @@ template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
   return made;
 }
 
+/// Describes a kind whose struct has a `previous`, together with the result of `kind` for that.
+template <actor_kind K, std::invocable<caf::event_based_actor*, named<K>> Serve>
+[[nodiscard]] hosted_kind kind(Serve serve, kind_options options, hosted_kind previous) {
+  auto made = kind<K>(std::move(serve), std::move(options));
+  made.previous = std::make_shared<const hosted_kind>(std::move(previous));
+  return made;
+}
+
 } // namespace understudy::structures

@@ -9,6 +9,7 @@
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/named/mailboxes/caller_requests.hpp>
+#include <understudy/detail/named/mailboxes/conversion_requests.hpp>
 #include <understudy/detail/named/mailboxes/entry_requests.hpp>
 #include <understudy/detail/named/mailboxes/history.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
@@ -66,13 +67,13 @@ public:
       mail::claim, mail::declare_layouts, mail::enlist, mail::report_silence, mail::send_inner,
       pause_names, resume_names, set_aside, set_state, mail::send_journaled, erase_aside,
       erase_actors, cancel_timers, mail::drop_replies, mail::report_end_timed, revive_many,
-      erase_many, mail::drop_replies_of, mail::set_calendar, mail::set_entries>;
+      erase_many, mail::drop_replies_of, mail::set_calendar, mail::set_entries, mail::use_structs>;
   using queries = understudy::queries<
       mail::take, mail::read_answers, mail::read_states, list_aside, get_usage, mail::take_timed,
       list_names, list_oldest, describe_name, get_key_usage, mail::read_changes, mail::take_full,
       mail::read_layouts, mail::take_guarded, list_pauses, inspect_name, list_states, list_largest,
       mail::list_void_results, mail::read_observation, list_requests, list_delayed,
-      mail::list_callers, mail::count_kinds, mail::read_entries>;
+      mail::list_callers, mail::count_kinds, mail::read_entries, mail::list_conversions>;
   using carrier = mail::finish_submitting;
   using silence_command = mail::report_silence;
   using end_command = mail::report_end;
@@ -119,6 +120,7 @@ public:
   mail::claim::reply apply(const mail::claim& c, const applied_at&);
   bool apply(const mail::declare_layouts& c, const applied_at&);
   [[nodiscard]] mail::read_layouts::reply query(const mail::read_layouts&) const;
+  bool apply(const mail::use_structs& c, const applied_at& at);
   bool apply(const mail::begin& c, const applied_at& at);
   /// Refuses the commands of the results, because only a combined machine can apply them.
   carrier::reply apply(const carrier& c, const applied_at& at);
@@ -145,7 +147,7 @@ public:
 
   bool apply(const revive& c, const applied_at& at);
   bool apply(const erase& c, const applied_at& at);
-  mail::usage apply(const raise_version& c, const applied_at&);
+  mail::usage apply(const raise_version& c, const applied_at& at);
   mail::usage apply(const set_limits& c, const applied_at&);
   mail::key_usage apply(const set_key_limits& c, const applied_at&);
   mail::drop_replies::reply apply(const mail::drop_replies& c, const applied_at&);
@@ -165,6 +167,7 @@ public:
   [[nodiscard]] list_delayed::reply query(const list_delayed& q, const read_at& at) const;
   [[nodiscard]] mail::list_callers::reply query(const mail::list_callers& q) const;
   [[nodiscard]] mail::count_kinds::reply query(const mail::count_kinds&) const;
+  [[nodiscard]] mail::list_conversions::reply query(const mail::list_conversions& q) const;
   [[nodiscard]] list_pauses::reply query(const list_pauses&, const read_at& at) const;
   [[nodiscard]] inspect_name::reply query(const inspect_name& q, const read_at& at) const;
   [[nodiscard]] list_states::reply query(const list_states& q) const;

@@ -237,6 +237,7 @@ template <state_machine M, releases::request_of<M>... Samples>
 
 /// Calls `check_stored_fields`, and then checks `M` together with all its kinds of named actors.
 /// A sample may also be a state, a message or a query of a kind. Only its bytes are compared.
+/// For the state of a `previous` struct, so are the bytes that `from` makes of it.
 template <state_machine M, structures::actor_kind Kind, structures::actor_kind... Kinds,
           class... Samples>
   requires((releases::request_of<Samples, M> || releases::kind_sample<Samples, Kind, Kinds...>)

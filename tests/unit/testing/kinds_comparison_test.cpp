@@ -122,6 +122,28 @@ TEST_CASE_FIXTURE(released, "a kind_list is checked like its kinds") {
   CHECK(check<kind_list<>>() == doctest::Contains("version-1.txt records kinds"));
 }
 
+template <int Factor, class Previous = first> struct summed {
+  static constexpr std::string_view kind_name = "account";
+  static constexpr std::uint32_t since = 2;
+  using previous = Previous;
+  static summed from(const first& old) {
+    return {old.bookings.empty() ? 0 : Factor * old.bookings.front().cents};
+  }
+  using messages = commands<deposit, withdraw>;
+  std::int64_t cents = 0;
+};
+
+TEST_CASE_FIXTURE(released, "a new struct is recorded with its conversion, and can be retired") {
+  const first old{{{3}}};
+  CHECK(check<summed<1>>(old) == "wrote");
+  CHECK(check<summed<1>>(old) == "unchanged");
+  CHECK(check<summed<2>>(old) == doctest::Contains("converted state 1 of account since 2"));
+  CHECK(check<summed<1, retired<"account">>>() == "unchanged");
+  edited = edit::unmarked;
+  CHECK(check<summed<1>>() == doctest::Contains("kinds 1: state of account"));
+  edited = edit::none;
+}
+
 TEST_CASE_FIXTURE(released, "swapped, removed and unmarked messages are reported") {
   CHECK(check<account<1, withdraw, deposit>>()
         == doctest::Contains("version-1.txt:7: kinds 1: message 1 of account: the layout was "

@@ -111,6 +111,12 @@ namespace nodectl {
     host = actor["host"].text == "0" ? "-" : "with the lease " + printable(actor["host"].text);
   auto text
       = "name     " + escaped(actor.bytes_in("name")) + "\nstate    " + value_text(actor, "state");
+  if (!actor["state_version"].text.empty())
+    text += "\nstruct   the previous one, of version " + printable(actor["state_version"].text);
+  if (!actor["converted"].name.empty())
+    text += "\nbecomes  " + actor["converted"].dump();
+  if (const auto why = actor.bytes_in("conversion_error"); !why.empty())
+    text += "\nbecomes  an error: " + escaped(why);
   if (!actor["rest"].text.empty())
     text += "\nmore     entries: repeat this with --after " + printable(actor["rest"].text);
   text += "\nhost     " + host + "\nwaiting  " + actor["waiting"].dump();

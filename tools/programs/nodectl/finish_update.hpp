@@ -7,6 +7,7 @@
 #include <understudy/detail/base/core/errors/old_texts.hpp>
 #include <understudy/status/status.hpp>
 
+#include "conversions.hpp"
 #include "data_client.hpp"
 #include "json_text.hpp"
 #include "state_comparison.hpp"
@@ -55,13 +56,17 @@ public:
     // The restarts of the update have erased earlier results. The leader refuses a step if it must.
     if (!steps.empty())
       static_cast<void>(state_comparison{told_, service_});
+    conversion_watch conversions{told_, service_};
     for (const auto& step : steps) {
+      if (!step.starts_with("use-protocol"))
+        conversions.require_no_dead_letter();
       take(step);
       out_ << "done: " << printable(step) << std::endl;
     }
     for (const auto& step : steps.empty() ? steps : open_steps())
       if (step.starts_with("raise-kinds")) // with `service_version`, it is a part of `use-version`
         take(step);
+    conversions.await_end(out_);
     out_ << "the update is complete\n";
   }
 

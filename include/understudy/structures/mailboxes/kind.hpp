@@ -19,6 +19,9 @@
 ///
 /// The version of a kind is the highest of its marks, its `since` and its `machine_version`. The
 /// kinds of a host count their versions together.
+///
+/// A later version can be a new struct. It names the earlier one as `previous`, and converts its
+/// state in `static cart from(const previous&)`: see docs/developing/evolving.md.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/machine/kind_outline.hpp>
@@ -28,6 +31,7 @@
 #include <understudy/structures/mailboxes/requests.hpp>
 #include <understudy/wire/versioned.hpp>
 
+#include <algorithm>
 #include <concepts>
 #include <optional>
 #include <string>
@@ -65,13 +69,19 @@ template <actor_kind K> [[nodiscard]] address address_of(std::string_view name) 
 /// Encodes a state in the oldest version that holds it. Older clients can read its older fields.
 template <actor_kind K> [[nodiscard]] payload encode_state(const K& state) {
   auto [data, version] = understudy::detail::encode_kind_state(wire::detail::view_of(state));
-  return {std::move(data), version};
+  return {std::move(data), std::max(version, understudy::detail::outline_of_kind<K>.struct_since)};
 }
 
-/// Returns the initial state for a name without a stored state.
+/// Returns the initial state for a name without a stored state. Converts the state of `previous`.
 template <actor_kind K>
 [[nodiscard]] expected<K> decode_state(const std::optional<payload>& stored) {
-  return stored ? wire::decode_layered<K>(stored->data.view(), "state") : K{};
+  expected<K> state{K{}};
+  if (stored)
+    if (auto read = load_kind_state(understudy::detail::outline_of_kind<K>,
+                                    {&stored->data, stored->version}, &*state);
+        !read)
+      return tl::unexpected{std::move(read.error())};
+  return state;
 }
 
 } // namespace mail

@@ -105,6 +105,8 @@ struct letter {
   interval delay{0};
   interval date{0}; ///< as in `delay_or_date`, from version 7 on. It replaces the delay
 
+  /// Returns true if the message only lets a host convert the state of its name.
+  [[nodiscard]] bool only_converts() const { return body.data.empty(); }
   [[nodiscard]] bool has_date() const { return date != interval{0}; }
   [[nodiscard]] std::uint64_t size() const { return item_bytes + to.size() + body.data.size(); }
   template <class Archive> void serialize(Archive& archive) {
@@ -179,9 +181,24 @@ struct read_states {
     std::vector<std::optional<payload>> states = {};
     /// Of the states that have entries, by their positions.
     std::map<std::uint64_t, understudy::detail::entry_summary> entries = {};
+    /// The versions of the structs that have replaced another, by the positions of their states.
+    std::map<std::uint64_t, std::uint32_t> structs = {};
+
+    /// A reader of release 0.11.0 would misread the states of those structs, so it gets no bytes.
     template <class Archive> void serialize(Archive& archive) {
-      archive(states);
-      understudy::detail::added_in_protocol<13>(archive, entries);
+      std::map<std::uint64_t, bytes> hidden;
+      if (Archive::is_loading::value || structs.empty()) {
+        archive(states);
+      } else {
+        auto shown = states;
+        for (const auto& one : structs)
+          std::swap(hidden[one.first], shown.at(one.first).value().data);
+        archive(shown);
+      }
+      understudy::detail::added_in_protocol<13>(archive, entries, structs, hidden);
+      if constexpr (Archive::is_loading::value)
+        for (auto& [position, data] : hidden)
+          states.at(position).value().data = std::move(data);
     }
   };
   std::vector<address> names = {};
@@ -290,6 +307,7 @@ enum class ending : std::uint8_t {
   refused,   ///< the handler returned an error, which consumes the message
   crashed,   ///< counts an attempt
   too_large, ///< the message is set aside, unless `result::reason` has an error for its caller
+  converted, ///< from version 7 on: no handler has run, see conversion_rules.hpp
 };
 
 /// The effects of an attempt.

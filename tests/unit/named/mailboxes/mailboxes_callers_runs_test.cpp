@@ -283,9 +283,9 @@ private:
   }
 
   void follow(caller_process& in, const mail::address& name, std::optional<std::uint64_t> known) {
-    const auto size_of = [](const bytes* state) -> expected<detail::opened_state> {
+    const auto size_of = [](const detail::stored_state& state) -> expected<detail::opened_state> {
       return detail::opened_state{
-          [size = requests_in(state).size()](const bytes&, const asked_by&) {
+          [size = requests_in(state.data).size()](const bytes&, const asked_by&) {
             return wire::encode(size);
           }};
     };

@@ -39,6 +39,8 @@ public:
     world_.on_applied = std::bind_front(&incident_run::follow, this);
     world_.submit(mail::join{{1}, lease, 1}); // the first host sets the version of the kinds
     world_.submit(mail::leave{{1}});
+    if (has_calendar_)
+      prepare_new_structs();
     for (auto left = 2 + random().below(3); left > 0; --left)
       add_node();
     watch();
@@ -90,6 +92,17 @@ private:
   /// Notes a fault, or its end, which lies `time` ahead.
   void note_fault(interval time = {}) { last_fault_ = std::max(last_fault_, world_.now() + time); }
 
+  /// The switch meets the load of one incident. Only the background converts the idle accounts.
+  void prepare_new_structs() {
+    struct_since = 2 + static_cast<std::uint32_t>(random().below(is_storm_ ? 8 : 4));
+    conversion_failures = is_storm_ ? 0.05 : 0;
+    for (int i = 0; i < 6; ++i) {
+      world_.submit(mail::set_state{"account", "idle" + std::to_string(i), {wire::encode(100)}});
+      if (i % 2 == 0)
+        world_.submit(mail::set_state{"transfer", std::to_string(i), {wire::encode(100)}});
+    }
+  }
+
   // -- nodes --------------------------------------------------------------------------------------
 
   void add_node() { launch(nodes_.emplace_back()); }
@@ -102,6 +115,7 @@ private:
     for (const auto* kind : {"first", "middle", "last", "quick", "account", "transfer"})
       terms.kinds[kind] = {3, {100ms, 1s}, false, kind == quick_kind || kind == account_kind};
     terms.kinds[std::string{event_kind}] = {3, {100ms, 1s}, false, true, {.entries_max = 30}};
+    terms.kinds["account"].structs = terms.kinds["transfer"].structs = {struct_since};
     terms.version = 1'000;
     terms.origin = {at.id, random().next()};
     terms.contact_limit = mail_world::election_timeout;
@@ -417,6 +431,7 @@ private:
   void erase(const mail::list_aside::item& dead) {
     if (dead.id.value != 0)
       ledger_.note(dead.body);
+    has_lost_conversion_ = has_lost_conversion_ || (dead.id.value != 0 && dead.body.data.empty());
     repair(dead.to, mail::erase_aside{dead.id});
   }
 
@@ -475,12 +490,19 @@ private:
       require(!found.is_on_trial && !found.pause, "A18: one incident has put a bystander on trial");
     }
     const auto is_refused = [](const auto& one) {
-      return one.reason.starts_with("it has no caller") || one.reason.contains("_max ");
+      return one.reason.starts_with("it has no caller")
+             || (one.to.starts_with("event/") && one.reason.contains("_max "));
     };
     require(std::exchange(has_crashed_, false) || is_storm_
                 || std::ranges::all_of(world_.read(mail::list_aside{}).items, is_refused),
             "A15: one incident without a crash has set a message aside");
     seen_["pauses of the poisoned name"] += world_.read(mail::list_pauses{}).items.size();
+    const auto is_conversion = [](const auto& one) { return one.body.data.empty(); };
+    require(has_lost_conversion_
+                || std::ranges::any_of(world_.read(mail::list_aside{}).items, is_conversion)
+                || world_.read(mail::list_conversions{}).states == 0,
+            "A30: a state has not been converted");
+    conversion_failures = 0;
     names_.insert(always_on);
     probe(std::exchange(names_, {}), 1s, "A23: a healthy name does not reply after the faults");
     require(world_.read(mail::get_usage{}).hosts == nodes_.size(), "A8: a host has not returned");
@@ -512,14 +534,15 @@ private:
   std::set<mail::message_number> taken_out_; ///< an operator has set them aside
   int name_deaths_ = 0;
   std::uint32_t kinds_version_ = 1;
-  mail::message_number excused_; ///< its deaths do not count for its name
-  bool has_crashed_ = false;     ///< in the present incident
-  bool knows_risk_ = false;      ///< the leader has reported it, and it lasts
+  mail::message_number excused_;     ///< its deaths do not count for its name
+  bool has_crashed_ = false;         ///< in the present incident
+  bool has_lost_conversion_ = false; ///< the operator has erased such a message
+  bool knows_risk_ = false;          ///< the leader has reported it, and it lasts
   instant last_fault_;
   std::set<std::string> broken_;
 };
 
-TEST_CASE("A7 to A9, A18, A21 to A29: an incident costs only the names that it concerns") {
+TEST_CASE("A7 to A9, A18, A21 to A30: an incident costs only the names that it concerns") {
   using test_support::number_from;
   const auto first = number_from("UNDERSTUDY_SEED", 1);
   const auto seeds = number_from("UNDERSTUDY_STRUCTURE_SEEDS", 40);
@@ -533,10 +556,12 @@ TEST_CASE("A7 to A9, A18, A21 to A29: an incident costs only the names that it c
   for (const auto& [event, times] : seen)
     text += (text.empty() ? "" : ", ") + std::to_string(times) + " " + std::string{event};
   MESSAGE(text);
-  for (const auto* event : {"crashes", "doubts", "trials", "reports during a risk", "transfers",
-                            "requests of dead letters", "timed reports", "followers",
-                            "split transfers", "declines", "dates", "waits for the calendar",
-                            "changed entries", "callers of full actors", "loads of several pages"})
+  for (const auto* event :
+       {"crashes", "doubts", "trials", "reports during a risk", "transfers",
+        "requests of dead letters", "timed reports", "followers", "split transfers", "declines",
+        "dates", "waits for the calendar", "changed entries", "callers of full actors",
+        "loads of several pages", "conversions in the background", "conversions for a message",
+        "failed conversions", "handlers of a previous struct after the switch"})
     CHECK_MESSAGE((seen[event] > 0 || seeds < 40), "the runs had no ", std::string{event});
 }
 

@@ -78,7 +78,7 @@ struct desk : structure_support::updated_office, mail::call_driver {
   ticket read(const std::string& name, std::optional<std::size_t> known = {}, query how = {}) {
     how.body = structures::detail::encode_kind_query(
         structures::detail::query_for<note>(note::length{}));
-    const auto answer = [](const bytes* state) {
+    const auto answer = [](const understudy::detail::stored_state& state) {
       ++evaluations;
       return understudy::detail::open_state<note>(state);
     };

@@ -28,15 +28,15 @@ TEST_CASE("converted containers show their entries, and take the changes of an o
       = web::catalog::of(understudy::describe<understudy::structures::mailboxes, hall>()).value();
   const std::string json = R"({"prices":{"items":{"a":1,"b":2},"by_entry":true,"erased":[]},)"
                            R"("open":{"items":[7],"by_entry":false,"erased":[]}})";
-  const auto state = web::read_state(all, "hall/1", json, false).value();
+  const auto state = web::read_state(all, "hall/1", json, false, 2).value();
   CHECK(state.version == 2);
   CHECK(state.entries.items.size() == 2);
   CHECK(state.entries.cleared == std::vector<std::uint8_t>{0});
   CHECK(state.kept == std::vector<std::uint8_t>{1});
-  CHECK(web::state_json(all.kind_of("hall/1"), state.data, state.entries.items)
+  CHECK(web::state_json(all.kind_of("hall/1"), state.data, 2, state.entries.items)
         == "\"state\":" + json);
-  CHECK(
-      web::state_json(all.kind_of("hall/1"), state.data).contains(R"("items":{},"by_entry":true)"));
+  CHECK(web::state_json(all.kind_of("hall/1"), state.data, 2)
+            .contains(R"("items":{},"by_entry":true)"));
 }
 
 } // namespace mail_json_test

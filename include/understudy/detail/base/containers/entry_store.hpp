@@ -5,7 +5,7 @@
 /// Holds all entries of one state, for a replica or a host. A copy shares their memory.
 ///
 /// The entries lie in encoded blocks of one or two kilobytes. So a million of them need little more
-/// than their bytes, and are freed within a millisecond.
+/// than their bytes, and few allocations.
 
 #include <understudy/core/cow_map.hpp>
 #include <understudy/core/digest.hpp>

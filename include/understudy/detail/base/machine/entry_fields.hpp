@@ -40,6 +40,7 @@ public:
   }
 
   [[nodiscard]] bool empty() const { return all_.empty(); }
+  [[nodiscard]] std::size_t size() const { return all_.size(); }
 
   /// Returns the numbers of the containers that have their items outside of the state's bytes.
   [[nodiscard]] std::vector<std::uint8_t> by_entry() const {

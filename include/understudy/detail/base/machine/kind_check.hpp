@@ -13,6 +13,8 @@
 #include <understudy/wire/codec.hpp>
 
 #include <concepts>
+#include <cstddef>
+#include <cstdint>
 #include <string_view>
 #include <type_traits>
 
@@ -116,6 +118,55 @@ concept storable_kind
     = std::default_initializable<Kind> && std::movable<Kind> && wire::codable<Kind>
       && names_kind<Kind> && list_traits<typename Kind::messages>::grows_up_to(any_fields);
 
+/// The struct has replaced an earlier one of its kind. A message can be named `previous` too.
+template <class Kind>
+concept replaces_struct
+    = is_retired<typename Kind::previous> || requires { Kind::previous::kind_name; };
+
+/// The build still has that earlier struct.
+template <class Kind>
+concept has_previous = replaces_struct<Kind> && !is_retired<typename Kind::previous>;
+
+/// The version that has added the kind, with its first struct.
+template <class Kind> inline constexpr std::uint32_t kind_since = since_of<Kind>;
+template <replaces_struct Kind>
+inline constexpr std::uint32_t kind_since<Kind> = kind_since<typename Kind::previous>;
+
+template <class Kind>
+concept converts_previous = requires(const Kind::previous& old) {
+  { Kind::from(old) } -> std::same_as<Kind>;
+};
+
+/// Compares only the versions. `kind_types` compares the bytes.
+template <class Kind> consteval bool continues_messages() {
+  const auto old = list_traits<typename Kind::previous::messages>::versions();
+  const auto own = list_traits<typename Kind::messages>::versions();
+  bool holds = own.size() >= old.size();
+  for (std::size_t i = 0; i < own.size(); ++i)
+    holds = holds && (i < old.size() ? own[i] == old[i] : own[i] >= since_of<Kind>);
+  return holds;
+}
+
+template <class Kind>
+concept follows_previous = since_of<typename Kind::previous> < since_of<Kind>
+                           && (!has_previous<Kind>
+                               || (std::string_view{Kind::kind_name} == Kind::previous::kind_name
+                                   && converts_previous<Kind> && continues_messages<Kind>()));
+
+template <class Kind> void assert_previous() {
+  if constexpr (since_of<Kind> <= since_of<typename Kind::previous>)
+    static_assert(never<Kind>, "a struct with `previous` needs a new version: write `static "
+                               "constexpr std::uint32_t since = N;` in it");
+  else if constexpr (std::string_view{Kind::kind_name} != Kind::previous::kind_name)
+    static_assert(never<Kind>, "the struct and its `previous` must have the same `kind_name`");
+  else if constexpr (!converts_previous<Kind>)
+    static_assert(never<Kind>,
+                  "the struct must convert the old state: add `static KIND from(const previous&)`");
+  else
+    static_assert(never<Kind>, "`messages` must begin with those of `previous`, and each further "
+                               "message needs at least the `since` of the new struct");
+}
+
 template <class Kind> void assert_kind() {
   if constexpr (!lists_messages<Kind>)
     static_assert(never<Kind>,
@@ -130,13 +181,15 @@ template <class Kind> void assert_kind() {
   else if constexpr (!storable_kind<Kind>)
     static_assert(never<Kind>, "`messages` must be listed in the order of their versions: write "
                                "`static constexpr std::uint32_t since = N;` in the new message");
+  else if constexpr (replaces_struct<Kind> && !follows_previous<Kind>)
+    assert_previous<Kind>();
 }
 
 /// Fails to compile, with the reason, unless `Kind` is an `actor_kind` with valid messages.
 template <class Kind> constexpr bool explain_kind() {
   if (!std::is_constant_evaluated())
     assert_kind<Kind>();
-  if constexpr (storable_kind<Kind>)
+  if constexpr (storable_kind<Kind> && (!replaces_struct<Kind> || follows_previous<Kind>))
     return explain_messages<Kind>(typename Kind::messages{})
            && explain_messages<Kind>(typename queries_of<Kind>::type{});
   else

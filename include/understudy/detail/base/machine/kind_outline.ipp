@@ -8,18 +8,19 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <memory>
+#include <string>
 #include <utility>
 
 namespace understudy::detail {
 
 UNDERSTUDY_SEAM void list_kind(const kind_outline& kind, wire::detail::layout_writer& to,
                                std::uint32_t version) {
+  const auto& own = kind.in(version);
   to.select({version});
-  list_requests(kind.messages, to, version);
-  list_requests(kind.queries, to, version);
-  list_initial(kind.state, to);
+  list_requests(own.messages, to, version);
+  list_requests(own.queries, to, version);
+  list_initial(own.state, to);
 }
 
 UNDERSTUDY_SEAM std::pair<bytes, std::uint32_t> encode_kind_state(wire::detail::value_view state) {
@@ -37,17 +38,35 @@ UNDERSTUDY_SEAM std::pair<bytes, std::uint32_t> encode_kind_request(const kind_r
   return {std::move(body), std::max(parts.version, what.since)};
 }
 
+UNDERSTUDY_SEAM expected<void> load_kind_state(const kind_outline& kind, const stored_state& stored,
+                                               void* state) {
+  if (!stored.data)
+    return {};
+  if (stored.struct_since > kind.struct_since)
+    return fail_publicly(errc::version_unsupported, "the state has the new struct of version "
+                                                        + std::to_string(stored.struct_since)
+                                                        + ": update this program");
+  if (stored.version >= kind.struct_since)
+    return wire::detail::decode_layers(stored.data->view(), "state", *kind.state, state).map([&] {
+      if (stored.entries)
+        entry_fields{{kind.state, state}}.attach(stored.entries);
+    });
+  if (!kind.previous)
+    return fail_publicly(errc::version_unsupported, "the state has the struct before version "
+                                                        + std::to_string(kind.struct_since)
+                                                        + ", which this program has retired");
+  const wire::detail::any_value old{*kind.previous->state};
+  return load_kind_state(*kind.previous, stored, old.get()).map([&] {
+    kind.convert(old.get(), state);
+  });
+}
+
 UNDERSTUDY_SEAM expected<opened_state> open_state_with(const query_table& kind,
-                                                       const bytes* stored) {
+                                                       const stored_state& stored) {
   auto state = std::make_shared<const wire::detail::any_value>(*kind.types->state);
-  if (stored)
-    if (auto read
-        = wire::detail::decode_layers(stored->view(), "state", state->code(), state->get());
-        !read)
-      return tl::unexpected{std::move(read.error())};
+  if (auto read = load_kind_state(*kind.types, stored, state->get()); !read)
+    return tl::unexpected{std::move(read.error())};
   opened_state made{.reads_caller = kind.reads_caller};
-  if (const entry_fields fields{state->view()}; !fields.empty())
-    made.attach = std::bind_front(&entry_fields::attach, fields);
   made.answer = [&kind, state = std::move(state)](const bytes& asked,
                                                   const asked_by& by) -> expected<bytes> {
     auto query = decode_request(kind.types->queries, asked, "query");

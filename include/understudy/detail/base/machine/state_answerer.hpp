@@ -7,6 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -24,15 +25,21 @@ namespace understudy::detail {
 
 class entry_source;
 
+/// The state of a name, as `mailboxes` has it.
+struct stored_state {
+  const bytes* data = nullptr;    ///< null: the name has no state
+  std::uint32_t version = 1;      ///< as in `mail::payload`
+  std::uint32_t struct_since = 0; ///< as in `kind_outline`. 0: the first struct, or not known
+  std::shared_ptr<const entry_source> entries = nullptr;
+};
+
 /// One decoded state of a kind.
 struct opened_state {
   std::function<expected<bytes>(const bytes& query, const asked_by&)> answer = {};
   bool reads_caller = false;
-  /// Takes the entries of the state. It is null for a kind without an `entry_map`.
-  std::function<void(const std::shared_ptr<const entry_source>&)> attach = {};
 };
 
-/// Decodes the state of a kind. `state` is null for a name without a state.
-using state_answerer = expected<opened_state> (*)(const bytes* state);
+/// Decodes the state of a kind.
+using state_answerer = expected<opened_state> (*)(const stored_state&);
 
 } // namespace understudy::detail

@@ -31,6 +31,7 @@ struct build_types {
   bool overrides = false; ///< an operator accepts all differences
   bool is_kind = false;
   understudy::detail::structure_list structures = {};
+  bool ignores_state = false; ///< `check` compares only the messages of a kind
 
   /// Returns the layout for a record. Only a state machine has its queries there, and
   /// the digest leaves them out.

@@ -85,6 +85,8 @@ compare_with(const build_types& own, const recorded_layout& stored, std::uint32_
     drop_fields_after(known, *whole);
     if (own.is_kind)
       drop_queries(*whole);
+    if (own.ignores_state)
+      whole->parts.resize(std::min(whole->parts.size(), state_position));
   }
   for (std::size_t i = 0; !own.is_kind && i < std::min(before.parts.size(), now.parts.size()); ++i)
     drop_appended_queries(before.parts[i], now.parts[i]);

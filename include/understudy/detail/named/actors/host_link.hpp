@@ -104,7 +104,9 @@ struct field_resets {
 [[nodiscard]] inline const char* type_in(const std::vector<std::string>& names,
                                          const mail::timed_work& of) {
   const auto parts = wire::split_request(of.body.view());
-  return parts && parts->tag < names.size() ? names[parts->tag].c_str() : "unknown";
+  return parts && parts->tag < names.size() ? names[parts->tag].c_str()
+         : of.body.empty()                  ? "conversion"
+                                            : "unknown";
 }
 
 class open_calls;

@@ -96,11 +96,19 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
       return fail(errc::invalid_option, "two kinds have the name " + one.name);
     if (const auto bad = check(one.options))
       return fail(errc::invalid_option, "kind " + one.name + ": " + *bad);
-    terms.kinds[one.name] = {one.options.attempts,
-                             one.options.pauses,
-                             one.options.retries_errors,
-                             one.options.runs_ahead,
-                             {one.options.entries_max, one.options.timers_max}};
+    auto& policy = terms.kinds[one.name] = {one.options.attempts,
+                                            one.options.pauses,
+                                            one.options.retries_errors,
+                                            one.options.runs_ahead,
+                                            {one.options.entries_max, one.options.timers_max}};
+    for (const auto* own = &one; own; own = own->previous.get()) {
+      if (own->types->previous != (own->previous ? own->previous->types : nullptr))
+        return fail(errc::invalid_option,
+                    "kind " + one.name
+                        + ": pass the result of `kind` for its `previous` after its options");
+      if ((policy.oldest_struct = own->types->struct_since) > 0)
+        policy.structs.insert(policy.structs.begin(), policy.oldest_struct);
+    }
     for (const auto& name : one.options.always_on)
       terms.always_on.push_back(one.name + "/" + name);
   }
@@ -115,13 +123,17 @@ types_of(const std::vector<hosted_kind>& kinds, std::uint32_t version, bool over
   for (const auto& one : kinds) {
     auto& added = all.emplace_back(one.name, *one.types, overrides);
     added.known = version;
-    added.state = one.types->state;
     added.first_initial = added.initial(nullptr, version);
   }
   for (const auto& one : all) {
-    if (const auto good = one.types.check_own(); !good)
-      return fail(good.error().code, "kind " + one.name + ": " + good.error().detail);
-    std::ranges::for_each(one.types.omitted_fields(), std::cref(warn));
+    if (auto good = one.check_previous(); !good)
+      return tl::unexpected{std::move(good.error())};
+    for (const auto* own = one.outline; own; own = own->previous) {
+      const auto types = own == one.outline ? one.types : kind_types{{}, *own, overrides}.types;
+      if (const auto good = types.check_own(); !good)
+        return fail(good.error().code, "kind " + one.name + ": " + good.error().detail);
+      std::ranges::for_each(types.omitted_fields(), std::cref(warn));
+    }
   }
   return all;
 }

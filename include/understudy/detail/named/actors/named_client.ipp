@@ -267,6 +267,24 @@ UNDERSTUDY_SEAM name_call query_call(const std::shared_ptr<shared_sender>& by, i
   };
 }
 
+/// Returns the first state in the bytes of this build's struct, or no bytes if there is no state.
+[[nodiscard]] inline expected<bytes> own_form_of(const kind_outline& types,
+                                                 const mail::read_states::reply& got) try {
+  const auto& state = got.states.front();
+  const auto since = got.structs.empty() ? 0 : got.structs.begin()->second;
+  if (!state || (state->version >= types.struct_since && since <= types.struct_since))
+    return state.value_or(mail::payload{}).data;
+  const wire::detail::any_value own{*types.state};
+  return load_kind_state(types, {&state->data, state->version, since}, own.get()).map([&] {
+    return wire::detail::encode_layers(own.view());
+  });
+} catch (const std::exception& e) {
+  return tl::unexpected{understudy::detail::partly_public(
+      errc::rejected, "the state cannot be converted", std::string{": "} + e.what())};
+} catch (...) {
+  return fail_publicly(errc::rejected, "the state cannot be converted");
+}
+
 UNDERSTUDY_SEAM name_call state_call(const std::shared_ptr<shared_sender>& by, interval timeout,
                                      mail::address name, const kind_outline& types,
                                      const read_options& how) {
@@ -274,10 +292,8 @@ UNDERSTUDY_SEAM name_call state_call(const std::shared_ptr<shared_sender>& by, i
     const auto check
         = [&own = *by, &types, name, how, guarded = by->guarded(copyable(std::move(then)))](
               const expected<mail::read_states::reply>& got) {
-            const auto state = got.map([](const auto& found) {
-              return found.states.front().value_or(mail::payload{}).data;
-            });
             own.reading.post([=, &types](reader_actor& in) {
+              const auto state = got.and_then(std::bind_front(own_form_of, std::cref(types)));
               in.check(&types, name, understudy::detail::query_for({}, how), state, guarded);
             });
           };

@@ -11,7 +11,6 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
-#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/named/actors/host_link.hpp>
 #include <understudy/detail/named/actors/serving_state.hpp>
 #include <understudy/named/hosted_kind.hpp>
@@ -22,7 +21,6 @@
 #include <memory>
 #include <optional>
 #include <stdexcept>
-#include <typeinfo>
 #include <utility>
 
 namespace understudy::structures::detail {
@@ -64,12 +62,15 @@ public:
         state_->conclude(); // `me.now()` in a callback of CAF counts no failure
       return why;
     });
+    while (kind_->previous && version_ < kind_->types->struct_since)
+      kind_ = {kind_, kind_->previous.get()};
     state_ = std::make_shared<serving_state>(*kind_, *this, link, version_,
                                              std::exchange(stored_, std::nullopt));
-    auto handlers = kind_->long_form ? kind_->long_form->make(*state_)
-                                     : caf::behavior{[](actor_task& task) { task.run(); }};
+    const bool serves = kind_->long_form && state_->conversion_error.empty();
+    auto handlers = serves ? kind_->long_form->make(*state_)
+                           : caf::behavior{[](actor_task& task) { task.run(); }};
     link->clock.leave(clock().now());
-    if (kind_->long_form && !state_->has_behavior)
+    if (serves && !state_->has_behavior)
       throw std::logic_error{"its function must return the result of named::behavior"};
     return handlers;
   }
@@ -141,14 +142,7 @@ private:
   [[nodiscard]] caf::error error_for(const std::exception_ptr& thrown) const {
     if (state_ && state_->current.decided)
       return as_caf_error({errc::rejected, state_->current.decided->reason});
-    try {
-      std::rethrow_exception(thrown);
-    } catch (const std::exception& e) {
-      return as_caf_error(
-          {errc::rejected, e.what() + (" (" + understudy::detail::readable_name(typeid(e)) + ")")});
-    } catch (...) {
-      return as_caf_error({errc::rejected, "it threw an object that is not a std::exception"});
-    }
+    return as_caf_error({errc::rejected, reason_of(thrown)});
   }
 
   std::shared_ptr<const hosted_kind> kind_;

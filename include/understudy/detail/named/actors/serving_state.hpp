@@ -7,6 +7,7 @@
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/base/wire/any_value.hpp>
 #include <understudy/detail/named/actors/handler_context.hpp>
@@ -37,6 +38,14 @@ namespace understudy::structures::detail {
 /// Returns the text of an error for a caller or the log.
 [[nodiscard]] inline std::string reason_of(const caf::error& why) {
   return why == caf::error{} ? "the actor has quit" : understudy::detail::error_text(why);
+}
+
+[[nodiscard]] inline std::string reason_of(const std::exception_ptr& thrown) try {
+  std::rethrow_exception(thrown);
+} catch (const std::exception& e) {
+  return e.what() + (" (" + understudy::detail::readable_name(typeid(e)) + ")");
+} catch (...) {
+  return "it threw an object that is not a std::exception";
 }
 
 using understudy::detail::decided_end;
@@ -197,6 +206,7 @@ public:
   std::optional<mail::timed_result> effects; ///< set while a message is open
   std::optional<blocking_call> blocked;      ///< until it has its thread
   bool has_behavior = false;
+  std::string conversion_error; ///< the actor has no state, and reports this for its message
 
 private:
   // -- calls: see handler_calls.ipp ---------------------------------------------------------------
@@ -246,6 +256,8 @@ private:
   void take_entries();
   void use_entries(entry_store next);
   void report_stray_change();
+  /// Ends the open attempt without a handler. `load` has converted the state.
+  void report_conversion();
 
   /// Begins the messages of the run in turn, as long as each of them ends at once.
   void continue_run();
@@ -266,7 +278,7 @@ private:
   const kind_table& table_;
   const wire::detail::any_value value_;
   const understudy::detail::entry_fields fields_{value_.view()};
-  std::shared_ptr<const entry_store> entries_; ///< null unless the kind has an `entry_map`
+  std::shared_ptr<const entry_store> entries_; ///< null unless the struct or the state has entries
   std::uint32_t version_;
   open_run run_;
   std::optional<mail::timed_work> next_; ///< of the run

@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -31,8 +32,9 @@ UNDERSTUDY_SEAM serving_state::serving_state(const hosted_kind& kind, caf::event
       value_{*table_.types->state}, version_{in_use} {
   for (std::size_t tag = 0; tag < table_.types->messages.size(); ++tag)
     link->note_handler(tag, table_.handlers[tag].blocks, table_.handlers[tag].may_wait);
+  if (!fields_.empty() || link->first_entries.size() > 0)
+    entries_ = std::make_shared<const entry_store>(std::move(link->first_entries));
   start(stored);
-  use_entries(std::move(link->first_entries));
 }
 
 UNDERSTUDY_SEAM serving_state::~serving_state() = default;
@@ -49,11 +51,23 @@ UNDERSTUDY_SEAM void serving_state::start(const std::optional<mail::payload>& st
 UNDERSTUDY_SEAM void serving_state::load(const std::optional<mail::payload>& stored) {
   if (!stored)
     return;
+  if (stored->version < table_.types->struct_since) {
+    try {
+      if (const auto read = load_kind_state(
+              *table_.types, {&stored->data, stored->version, 0, entries_}, value_.get());
+          !read)
+        conversion_error = read.error().detail;
+    } catch (...) {
+      conversion_error = reason_of(std::current_exception());
+    }
+    return;
+  }
   if (const auto read
       = wire::detail::decode_layers(stored->data.view(), "state", value_.code(), value_.get());
       !read)
     throw tl::bad_expected_access<failure>{read.error()};
-  if (stored->version <= table_.types->declared_version)
+  fields_.attach(entries_);
+  if (stored->version <= std::max(table_.types->declared_version, table_.types->struct_since))
     return;
   wire::output_archive all;
   value_.code().write(all, value_.get());
@@ -67,7 +81,7 @@ UNDERSTUDY_SEAM mail::payload serving_state::save() const {
   fields_.write_as(omitted);
   auto [data, newest] = understudy::detail::encode_kind_state(value_.view());
   fields_.write_as(whole);
-  return {std::move(data), newest};
+  return {std::move(data), std::max(newest, table_.types->struct_since)};
 }
 
 UNDERSTUDY_SEAM void serving_state::take_entries() {
@@ -78,6 +92,18 @@ UNDERSTUDY_SEAM void serving_state::take_entries() {
   if (entries_)
     effects->entries
         = fields_.take_changes(entries_.get(), current.format >= 7 ? version_ : 0, encode);
+  if (entries_ && effects->how == mail::ending::converted) // the earlier struct can have more
+    for (auto number = fields_.size(); number < entries_->summary().counts.size(); ++number)
+      effects->entries.cleared.push_back(static_cast<std::uint8_t>(number));
+}
+
+UNDERSTUDY_SEAM void serving_state::report_conversion() {
+  effects->how = mail::ending::converted;
+  on_return(false);
+  if (conversion_error.empty() && stored_.version < table_.types->struct_since)
+    return conclude();
+  effects->reply = bytes{conversion_error};
+  report(std::move(*effects));
 }
 
 UNDERSTUDY_SEAM void serving_state::use_entries(entry_store next) {
@@ -343,7 +369,8 @@ UNDERSTUDY_SEAM void serving_state::conclude() {
   if (effects->erases) {
     value_.code().reset(value_.get());
     start(std::nullopt);
-  } else if (auto now = save(); now.data != stored_.data) {
+  } else if (auto now = save();
+             now.data != stored_.data || stored_.version < table_.types->struct_since) {
     effects->state = stored_ = std::move(now);
   }
   if (entries_) {
@@ -367,7 +394,6 @@ UNDERSTUDY_SEAM void serving_state::end_with(mail::ending how, const failure& wh
     return end_with(end->how, end->reason);
   value_.code().reset(value_.get());
   load(stored_);
-  fields_.attach(entries_);
   auto again = effects->again;
   again.is_deferral = again.is_deferral && how != mail::ending::too_large;
   if (again.is_deferral)
@@ -408,7 +434,7 @@ UNDERSTUDY_SEAM void serving_state::begin_run(mail::timed_work first, std::uint3
   version_ = in_use;
   report_stray_change();
   run_ = {.began = self->clock().now()};
-  if (!first.followers.empty() && !link->may_wait(first))
+  if (!first.followers.empty() && kind_.options.runs_ahead && !link->may_wait(first))
     run_.followers = std::move(first.followers);
   next_ = std::move(first);
   continue_run();
@@ -478,6 +504,8 @@ UNDERSTUDY_SEAM void serving_state::begin(const mail::timed_work& what, instant 
   link->acts_outside.store(false, std::memory_order_relaxed);
   link->message = what.id.value;
   link->is_trial.store(what.is_suspect, std::memory_order_relaxed);
+  if (what.body.empty() || stored_.version < table_.types->struct_since)
+    return report_conversion();
   deliver(what.body);
 }
 

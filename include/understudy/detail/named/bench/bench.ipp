@@ -59,10 +59,11 @@ public:
     const auto types = structures::detail::types_of(kinds, terms->version, false, warn);
     if (!types)
       return tl::unexpected{types.error()};
-    const auto usage = call(context_.boxes.route, query{encode_query<mailboxes>(mail::get_usage{})})
-                           .map(&reply::body)
-                           .and_then(decode_reply<mail::get_usage>);
+    const auto usage = ask_boxes(mail::get_usage{});
+    const auto stored = ask_boxes(mail::read_layouts{}).value_or(mail::read_layouts::reply{});
     for (const auto& one : *types) {
+      if (auto good = one.check_structs(stored); !good)
+        return good;
       if (auto good
           = one.check_rules(usage && terms->has_one_version ? usage->version : UINT32_MAX);
           !good)
@@ -138,9 +139,7 @@ public:
   expected<std::vector<mail::list_aside::item>> aside() override {
     std::vector<mail::list_aside::item> all;
     for (mail::list_aside next;; next.after = all.back().id) {
-      const auto page = call(context_.boxes.route, query{encode_query<mailboxes>(next)})
-                            .map(&reply::body)
-                            .and_then(decode_reply<mail::list_aside>);
+      const auto page = ask_boxes(next);
       if (!page)
         return tl::unexpected{page.error()};
       if (page->items.empty())
@@ -149,22 +148,21 @@ public:
     }
   }
 
-  expected<void> add_entries(const mail::address& name, wire::detail::value_view state) override {
-    const understudy::detail::entry_fields fields{state};
+  expected<void> load(const mail::address& name, const kind_outline& types, void* state) override {
+    const auto first = ask_boxes(mail::read_states{{name}});
+    if (!first || !first->states.front())
+      return first.map([](const auto&) {});
     const auto all = std::make_shared<entry_store>();
-    for (auto from = fields.by_entry().empty() ? std::nullopt : std::optional{std::string{}};
-         from;) {
-      const mail::read_entries asked{name, {{*from, mail::batch_bytes_max}}};
-      auto got = call(context_.boxes.route, query{encode_query<mailboxes>(asked)})
-                     .map(&reply::body)
-                     .and_then(decode_reply<mail::read_entries>);
+    for (auto from = first->entries.empty() ? std::nullopt : std::optional{std::string{}}; from;) {
+      auto got = ask_boxes(mail::read_entries{name, {{*from, mail::batch_bytes_max}}});
       if (!got)
         return tl::unexpected{got.error()};
       all->apply({.items = std::move(got->pages.at(0).items)});
       from = got->pages.at(0).rest;
     }
-    fields.attach(all);
-    return {};
+    const auto& [data, version] = *first->states.front();
+    const auto since = first->structs.empty() ? 0 : first->structs.begin()->second;
+    return load_kind_state(types, {&data, version, since, all}, state);
   }
 
   any_actor machine_front(member_route to, understudy::detail::request_reader read) override {
@@ -237,6 +235,12 @@ private:
   }
 
   // -- the loop -----------------------------------------------------------------------------------
+
+  template <class Q> expected<typename Q::reply> ask_boxes(const Q& what) {
+    return call(context_.boxes.route, query{encode_query<mailboxes>(what)})
+        .map(&reply::body)
+        .and_then(decode_reply<Q>);
+  }
 
   expected<fencing_token> submit(const auto& for_lease) {
     return context_.boxes.run(command{.body = encode_command<mailboxes>(for_lease)})

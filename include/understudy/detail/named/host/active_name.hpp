@@ -67,7 +67,7 @@ struct attempt_data {
   std::uint64_t round = 0;                                 ///< in which `charge` counts
   bool has_returned = false;
   bool has_waited = false;  ///< for a thread of its pool, or for its promise
-  bool is_repeated = false; ///< this host has begun the handler of its first message before
+  bool is_repeated = false; ///< a host may have begun the handler of its first message before
   bool is_on_trial = false;
   bool goes_alone = false;               ///< the cluster has refused a batch with its command
   instant began = {};                    ///< of the open message
@@ -88,8 +88,9 @@ struct active_name {
   bool is_large = false; ///< the host has warned that its state nears the limit
   std::unique_ptr<mail::activation> actor = nullptr;
   generation actor_number = {};
-  bool is_new = false;    ///< the actor has concluded no message
-  bool has_state = false; ///< the actor has loaded or committed a state
+  std::uint32_t actor_struct = 0; ///< see `failure_policy::struct_in`
+  bool is_new = false;            ///< the actor has concluded no message
+  bool has_state = false;         ///< the actor has loaded or committed a state
   /// Outlasts an actor, so that a failure loads no entries. Each load compares their digest.
   entry_store entries = {};
   mail::message_number last_begun = {};

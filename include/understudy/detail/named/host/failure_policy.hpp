@@ -11,6 +11,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -47,6 +48,9 @@ inline constexpr std::array<std::string_view, 7> attempt_outcome_names{
 
 [[nodiscard]] inline attempt_outcome outcome_of(const mail::timed_result& what, mail::verdict got) {
   using enum attempt_outcome;
+  if (what.how == mail::ending::converted
+      && (got == mail::verdict::done || got == mail::verdict::repeated))
+    return !what.reply.empty() ? failed : got == mail::verdict::done ? handled : deferred;
   if (got == mail::verdict::done)
     return what.declines() ? declined : what.how == mail::ending::handled ? handled : refused;
   if (got == mail::verdict::repeated)
@@ -69,6 +73,21 @@ struct failure_policy {
   bool retries_errors = false;
   bool runs_ahead = false;
   mail::name_limits limits = {};
+  std::vector<std::uint32_t> structs
+      = {};                        ///< the versions of those that replace another, ascending
+  std::uint32_t oldest_struct = 0; ///< that is not retired
+
+  /// Returns the item of `structs` that applies to a version, or 0 for the first struct.
+  [[nodiscard]] std::uint32_t struct_in(std::uint32_t version) const {
+    const auto next = std::ranges::upper_bound(structs, version);
+    return next == structs.begin() ? 0 : *std::prev(next);
+  }
+
+  /// Returns the newest version up to `in_use` that has this struct.
+  [[nodiscard]] std::uint32_t version_for(std::uint32_t of_struct, std::uint32_t in_use) const {
+    const auto next = std::ranges::upper_bound(structs, of_struct);
+    return next == structs.end() ? in_use : std::min(*next - 1, in_use);
+  }
 
   [[nodiscard]] bool retries(const mail::timed_result& what, const mail::timed_work& of) const {
     return retries_errors && is_unheard_error(what, of);

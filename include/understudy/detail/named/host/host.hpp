@@ -17,6 +17,7 @@
 #include <understudy/detail/named/host/intake.hpp>
 #include <understudy/detail/named/host/results.hpp>
 #include <understudy/detail/named/host/scheduler.hpp>
+#include <understudy/detail/named/host/structs.hpp>
 #include <understudy/detail/named/host/trials.hpp>
 #include <understudy/detail/structures/leases/renewal/pause_watch.hpp>
 
@@ -105,10 +106,12 @@ public:
       life_.vacate(now);
     if (slots_.has_resumed())
       names_.release_withheld(now);
-    declaration_.step(now);
+    structs_.step(now);
+    if (structs_.is_current()) // the layout of a new struct must not hide the earlier states
+      declaration_.step(now);
     results_.step(now);
     in_.may_begin = contact_.step(has_unbegun_work(), now) && in_.is_held;
-    if (update_.is_current()) {
+    if (update_.is_current() && structs_.is_current()) {
       trials_.release(now);
       scheduler_.step(now);
       results_.step(now); // the scheduler may have deferred handlers
@@ -122,7 +125,8 @@ public:
     return std::min({lease_wake, contact_.wake_time(now), aside_.wake_time(now), update_wake,
                      in_.remarks.step(now), life_.wake_time(), slots_.wake_time(now),
                      results_.wake_time(now), trials_.wake_time(now), scheduler_.wake_time(now),
-                     claims_.wake_time(now), intake_.wake_time(now), declaration_.wake_time(now)});
+                     claims_.wake_time(now), intake_.wake_time(now), declaration_.wake_time(now),
+                     structs_.wake_time(now)});
   }
 
 private:
@@ -193,6 +197,7 @@ private:
   detail::host_results results_{in_, names_, life_, aside_};
   detail::host_declaration declaration_{in_};
   detail::host_update update_{in_};
+  detail::host_structs structs_{in_};
   detail::pause_watch pauses_{std::clamp<interval>(
       in_.terms.handle_limit / 20, std::chrono::milliseconds{10}, std::chrono::milliseconds{500})};
   std::optional<std::uint64_t> lapses_;

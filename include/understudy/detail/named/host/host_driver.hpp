@@ -61,6 +61,8 @@ public:
   ///
   /// The actor may continue with the followers in their order. Each result but the last then goes
   /// to `host::on_followed`. It must be a reply or a refusal, from a handler that saw no doubt.
+  ///
+  /// If its state has an earlier struct, or the message has no body, the result is `converted`.
   virtual void handle(const timed_work& what, std::uint32_t version) = 0;
   /// Begins the blocking handler. Returns false if the pool of its kind has no thread for it.
   [[nodiscard]] virtual bool take_thread() = 0;
@@ -82,8 +84,8 @@ struct activation_start {
   generation number = {}; ///< unique in its host
   fencing_token token = {};
   std::optional<payload> state = {};
-  std::uint32_t version = 1;
-  bool is_doubted = false; ///< `is_held` is false until `end_doubt`
+  std::uint32_t version = 1; ///< chooses the struct of its kind
+  bool is_doubted = false;   ///< `is_held` is false until `end_doubt`
   detail::entry_store entries = {};
 };
 

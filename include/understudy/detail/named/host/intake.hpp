@@ -233,6 +233,7 @@ private:
   void on_skipped(mail_lane& lane, work_reply& got, mail::turn_number through, instant now) {
     mark_work(got);
     in_.known = std::max(in_.known, skipped_.index());
+    in_.version = std::max(in_.version, got.version); // a follower can be newer than `through`
     UNDERSTUDY_ASSERT(lane.skipped, "only the second reader or a new placement closes a gap");
     auto& gap = *lane.skipped;
     gap.after = got.has_more ? got.seen.turn : std::max(got.seen.turn, through);

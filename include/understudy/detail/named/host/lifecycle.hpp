@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -138,14 +139,22 @@ public:
 
   // -- actors -------------------------------------------------------------------------------------
 
-  void start_actor(active_name& one) {
+  [[nodiscard]] const failure_policy& policy_of(const active_name& one) const {
+    return in_.terms.kinds.find(mail::kind_in(one.name))->second;
+  }
+
+  /// The actor gets the struct that its kind has in `version`.
+  void start_actor(active_name& one, std::uint32_t version) {
     UNDERSTUDY_ASSERT(!one.actor && one.attempt.loaded, "a name starts one actor, with its state");
     auto state = *std::exchange(one.attempt.loaded, std::nullopt);
     one.actor_number = ++last_actor_;
     one.is_new = true;
     one.has_state = state.has_value();
+    const auto& policy = policy_of(one);
+    one.actor_struct = policy.struct_in(version);
     one.actor = in_.driver.start({one.name, last_actor_, one.home->token, std::move(state),
-                                  in_.version, one.home->is_doubted, one.entries});
+                                  policy.version_for(one.actor_struct, in_.version),
+                                  one.home->is_doubted, one.entries});
   }
 
   /// The next trial need not wait for the entries of a large name.
@@ -231,6 +240,8 @@ public:
           interrupt(one, now);
         else if (!one->is(in_actor | with_result))
           proceed(one, now);
+      } else if (in == resting && one->actor_struct != policy_of(*one).struct_in(in_.version)) {
+        interrupt(one, now);
       }
     }
   }
@@ -312,8 +323,13 @@ private:
   void add_result(active_name& one, mail::timed_result what, instant now) {
     const auto& work = one.open_work();
     UNDERSTUDY_ASSERT(what.of.turn == work.of.turn, "a result belongs to the open message");
-    one.current->lane->policy->complete(what, work);
-    if (is_failure(what) || is_unheard_error(what, work))
+    const auto& policy = *one.current->lane->policy;
+    if (what.state && policy.struct_in(what.state->version) > one.actor_struct)
+      what = {{what.of, mail::ending::too_large,
+               bytes{"the previous struct of its kind has set a field of a later version"}}};
+    policy.complete(what, work);
+    if (is_failure(what) || is_unheard_error(what, work)
+        || (what.how == mail::ending::converted && !what.reply.empty()))
       warn_of(one, "has failed: " + std::string{what.reply.text()});
     if (what.state)
       look_at_size(one, *what.state);

@@ -104,7 +104,7 @@ struct phase_rules : name_phases {
     case blocked:
       return {running};
     case concluded:
-      return {running, blocked, finishing};
+      return {ready, running, blocked, finishing};
     case finishing:
       return {concluded};
     }

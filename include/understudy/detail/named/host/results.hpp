@@ -166,7 +166,9 @@ private:
     understudy::detail::use_service_terms(why, first);
     const auto reason = command_refusal(
         why.application_code.empty() ? why.detail : why.detail + " (" + why.application_code + ')');
-    if (why.cause == cause::beyond_limit)
+    if (own.how == mail::ending::converted)
+      life_.conclude(one, {{own.of, own.how, bytes{why.detail}}}, now);
+    else if (why.cause == cause::beyond_limit)
       life_.conclude(one, {beyond_limit(*one, own.of, why, now), {}, own.again}, now);
     else if (why.cause == cause::unmet_condition)
       life_.conclude(one,
@@ -208,6 +210,10 @@ private:
         one.entries = {};
     } else if (got != mail::verdict::repeated || !result.again.is_deferral) {
       one.actor = nullptr;
+    }
+    if (result.how == mail::ending::converted) {
+      one.actor = nullptr; // most of these names get no message soon
+      one.last_begun = one.attempt.is_repeated ? one.last_begun : mail::message_number{};
     }
   }
 

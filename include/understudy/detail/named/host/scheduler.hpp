@@ -148,21 +148,55 @@ private:
     if (lane.charged > interval{0} && lane.charged + cost > share)
       return false;
     UNDERSTUDY_ASSERT(in_.may_begin && !one->is_barred(), "a handler begins in an open slot");
-    if (!one->actor)
-      life_.start_actor(*one);
+    // A further run of this work meets the requests of this one. Work from before version 7 counts
+    // as having the version of that time: see `mail_store::handler_version`.
+    auto& work = message.work;
+    const auto version = work.version > 0                     ? work.version
+                         : work.format < 7 && in_.format >= 7 ? message.taken_in
+                                                              : in_.version;
+    if (!has_actor_for(one, version, now))
+      return true;
+    work.version = version;
     names_.move(one, running, now);
     names_.charge(*one, cost);
     const auto passed = now - std::exchange(message.aged, now);
-    message.work.age += passed;
-    for (auto& follower : message.work.followers)
+    work.age += passed;
+    for (auto& follower : work.followers)
       follower.age += passed;
-    // A further run of this work meets the requests of this one. Work from before version 7 counts
-    // as having the version of that time: see `mail_store::handler_version`.
-    if (auto& work = message.work; work.version == 0)
-      work.version = work.format < 7 && in_.format >= 7 ? message.taken_in : in_.version;
-    one->attempt.is_repeated = std::exchange(one->last_begun, message.work.id) == message.work.id;
-    one->actor->handle(message.work, in_.version);
+    one->attempt.is_repeated = std::exchange(one->last_begun, work.id) == work.id
+                               || work.of.turn <= one->home->inherited_through;
+    one->actor->handle(work, lane.policy->version_for(one->actor_struct, in_.version));
     return true;
+  }
+
+  /// Gives a name an actor with the struct of `version`. Otherwise it moves the name.
+  bool has_actor_for(name_place one, std::uint32_t version, instant now) {
+    const auto& policy = *one->current->lane->policy;
+    const auto wanted = policy.struct_in(version);
+    if (one->actor) {
+      if (one->actor_struct != wanted)
+        life_.interrupt(one, now);
+      return one->actor != nullptr;
+    }
+    const auto& state = one->attempt.loaded.value();
+    if (wanted >= std::max(policy.oldest_struct, state ? policy.struct_in(state->version) : 0)) {
+      life_.start_actor(*one, version);
+      return true;
+    }
+    const auto& work = one->current->work;
+    one->attempt.began = now;
+    life_.conclude(one,
+                   work.version == 0
+                       ? mail::timed_result{{work.of, mail::ending::crashed},
+                                            {},
+                                            mail::retry_terms::cut_short()}
+                       : mail::timed_result{{work.of, mail::ending::too_large,
+                                             bytes{"it has made a request with the previous struct "
+                                                   "of its kind, which "
+                                                   "the name no longer has: complete its work by "
+                                                   "hand, and erase it"}}},
+                   now);
+    return false;
   }
 
   void serve_blocked(instant now) {
@@ -235,7 +269,7 @@ private:
     if (one->current)
       return life_.prepare(one, now);
     if (in_.is_held && !one->is_barred())
-      life_.start_actor(*one);
+      life_.start_actor(*one, in_.version);
     life_.proceed(one, now);
   }
 

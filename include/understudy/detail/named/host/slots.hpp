@@ -28,7 +28,8 @@ inline constexpr interval first_drain_limit = std::chrono::seconds{3};
 
 struct host_slot {
   fencing_token token = {};
-  bool closes = false; ///< takes no further message under this token
+  mail::turn_number inherited_through = {}; ///< an earlier host may have begun these turns
+  bool closes = false;                      ///< takes no further message under this token
   bool is_returned = false;
   bool is_surplus = false;
   bool is_contested = false; ///< starts no name that is always on
@@ -71,7 +72,7 @@ public:
           in_.calls.lose();
           return {};
         }
-        own = {got.slots[i].token};
+        own = {got.slots[i].token, got.newest_turn};
         gained[i] = own.token.value != 0;
       }
       if (std::exchange(own.is_surplus, got.slots[i].is_surplus) != own.is_surplus)

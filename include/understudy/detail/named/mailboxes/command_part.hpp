@@ -36,6 +36,7 @@ struct command_part {
   std::string sender = {};   ///< empty: the sender of the whole command
   std::uint64_t turn = 0;    ///< the attempt whose result has this part; 0: none
   std::uint64_t entries = 0; ///< number of the state's entries that it writes or erases
+  std::uint32_t version = 1; ///< of the state
 };
 
 using command_parts = std::vector<command_part>;

@@ -37,7 +37,10 @@ struct read_entries {
     std::optional<payload> state = {};
     understudy::detail::entry_summary summary = {};
     std::vector<page> pages = {};
-    template <class Archive> void serialize(Archive& archive) { archive(state, summary, pages); }
+    std::uint32_t struct_since = 0; ///< as in `kind_outline`
+    template <class Archive> void serialize(Archive& archive) {
+      archive(state, summary, pages, struct_since);
+    }
   };
   address name = {};
   std::vector<range> ranges = {};

@@ -2,7 +2,7 @@
 #pragma once
 
 /// \file
-/// Checks the changes of the entries of a state, and reads pages of them.
+/// Checks the changes of a state and its entries, and reads pages of the entries.
 
 #include <understudy/detail/named/mailboxes/entry_requests.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
@@ -13,15 +13,34 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace understudy::structures::detail {
 
+[[nodiscard]] inline expected<void> check_payload(const mail_store& in, std::string_view what,
+                                                  const mail::payload& data,
+                                                  std::string_view limit_name,
+                                                  std::uint64_t limit) {
+  if (auto bad = check_size(what, data.data.size(), limit_name, limit))
+    return fail_publicly(errc::too_large, std::move(*bad));
+  return in.check_version(what, data.version);
+}
+
+/// A state may shrink above a lowered limit.
+[[nodiscard]] inline expected<void> check_state(const mail_store& in, const mail::address& name,
+                                                const mail::payload& next) {
+  const auto most = in.limits.state_bytes_max;
+  const auto* before = next.data.size() > most ? in.states.find_value(name) : nullptr;
+  const bool shrinks = before && next.data.size() <= before->data.size();
+  return check_payload(in, "the state", next, "state_bytes_max", shrinks ? UINT64_MAX : most);
+}
+
 /// Returns the entries of a name after these changes, or none if there are no changes. `state` is
-/// its new state, or null.
+/// its new state, or null. `written_max` limits the bytes of both.
 [[nodiscard]] inline expected<std::optional<entry_store>>
 entries_after(const mail_store& in, const mail::address& name, const mail::payload* state,
-              const entry_changes& what, std::uint64_t entries_max) {
+              const entry_changes& what, std::uint64_t entries_max, std::uint64_t written_max) {
   if (what.empty())
     return std::nullopt;
   using understudy::detail::map_entry;
@@ -39,7 +58,7 @@ entries_after(const mail_store& in, const mail::address& name, const mail::paylo
       = state && before ? 3 * (before->data.size() - std::min(before->data.size(), kept)) : 0;
   const auto written = kept + what.total_bytes();
   if (auto bad = check_size("the change of the state", written - std::min(written, moved),
-                            "state_bytes_max", in.limits.state_bytes_max))
+                            "state_bytes_max", written_max))
     return fail_publicly(errc::too_large, std::move(*bad));
   const auto& stored = in.entries_of(name);
   auto next = stored;
@@ -51,6 +70,16 @@ entries_after(const mail_store& in, const mail::address& name, const mail::paylo
   return next;
 }
 
+/// Takes a state that replaces the stored one without a handler, and the result of `entries_after`.
+[[nodiscard]] inline bool has_space_for(const mail_store& in, const mail::address& name,
+                                        const mail::payload& state,
+                                        const std::optional<entry_store>& entries) {
+  const auto& stored = in.entries_of(name);
+  return mail_store::size_of(name, &state) + (entries ? *entries : stored).total_bytes()
+         <= mail_store::size_of(name, in.states.find_value(name)) + stored.total_bytes()
+                + in.free_bytes(false);
+}
+
 [[nodiscard]] inline mail::read_entries::reply find_entries(const mail_store& in,
                                                             const mail::read_entries& q) {
   std::uint64_t asked = 0;
@@ -60,8 +89,10 @@ entries_after(const mail_store& in, const mail::address& name, const mail::paylo
                       check_range("the size of all ranges", asked, 0, q.bytes_max)}));
   const auto& stored = in.entries_of(q.name);
   mail::read_entries::reply found{.summary = stored.summary()};
-  if (const auto* state = in.states.find_value(q.name))
+  if (const auto* state = in.states.find_value(q.name)) {
     found.state = *state;
+    found.struct_since = in.structs.struct_in(q.name, state->version);
+  }
   for (const auto& range : q.ranges) {
     auto& page = found.pages.emplace_back();
     std::uint64_t size = 0;

@@ -56,6 +56,7 @@ void add_parts(command_parts& to, const Names& what) {
 inline void add_parts(command_parts& to, const structures::mail::set_state& what) {
   to.push_back({command_part::sort::replaced,
                 what.kind + (what.kind.empty() ? "" : "/") + what.name, what.state.data});
+  to.back().version = what.state.version;
 }
 
 inline void add_parts(command_parts& to, const structures::mail::set_entries& what) {
@@ -66,13 +67,16 @@ inline void add_parts(command_parts& to, const structures::mail::set_entries& wh
 inline void add_parts(command_parts& to, const structures::mail::result& what) {
   using structures::mail::ending;
   using sort = command_part::sort;
-  if (what.how != ending::handled)
+  if (what.how != ending::handled && (what.how != ending::converted || !what.reply.empty()))
     to.push_back(
         {what.how == ending::refused ? sort::refused : sort::failed, what.of.name, what.reply});
   else if (what.erases || !what.state)
     to.push_back({what.erases ? sort::erased : sort::unchanged, what.of.name});
   else
-    to.push_back({sort::stored, what.of.name, what.state->data});
+    to.push_back({.is = sort::stored,
+                  .actor = what.of.name,
+                  .body = what.state->data,
+                  .version = what.state->version});
   for (const auto& one : what.letters)
     add_parts(to, one, what.of.name);
 }

@@ -123,13 +123,14 @@ struct take_guarded : take_full {
     std::map<turn_number, std::vector<full_work>> followers = {}; ///< only of `first`
 
     std::map<turn_number, std::uint32_t> versions = {}; ///< of the work with a request that counts
+    turn_number newest_turn = {}; ///< of all slots, if the placement has changed
 
     template <class Archive> void serialize(Archive& archive) {
       archive(static_cast<take_full::reply&>(*this), doubted, pauses, reloads, lone_trials,
               replaced, replaced_through, state_bytes_max, has_ended);
       if (!detail::old_replies::serialize_work(archive, *this))
         understudy::detail::added_in_protocol<13>(archive, callers, followers);
-      understudy::detail::added_in_protocol<13>(archive, versions);
+      understudy::detail::added_in_protocol<13>(archive, versions, newest_turn);
     }
   };
   std::uint64_t replaced_through = UINT64_MAX; ///< a new host skips all earlier replacements
@@ -269,7 +270,7 @@ struct timed_result : result {
 
   /// Returns true if only version 7 can store the result, or let its handler continue.
   [[nodiscard]] bool needs_version_7() const {
-    return declines() || again.needs_calendar || !entries.empty()
+    return declines() || how == ending::converted || again.needs_calendar || !entries.empty()
            || std::ranges::any_of(letters, &letter::has_date)
            || std::ranges::any_of(timers, [](const auto& one) { return one.date != interval{0}; });
   }

@@ -27,7 +27,7 @@ struct kind_types {
   kind_types(std::string kind, const understudy::detail::kind_outline& of, bool overrides = false)
       : name{std::move(kind)},
         types{std::bind_front(understudy::detail::list_kind, std::cref(of)), overrides, true},
-        since{of.since}, known{of.version}, messages{of.messages.size()} {
+        outline{&of}, since{of.since}, known{of.version}, messages{of.messages.size()} {
     if (const auto marks = types.marks(); !marks.empty())
       known = std::max(known, marks.rbegin()->first);
     own = known;
@@ -35,16 +35,17 @@ struct kind_types {
 
   std::string name;
   wire::detail::build_types types;
+  const understudy::detail::kind_outline* outline;
   std::uint32_t since;
   std::uint32_t known;   ///< the version of this kind, or of its host
   std::uint32_t own = 1; ///< the version of this kind
   std::size_t messages;
-  const wire::detail::codec* state = nullptr; ///< only a host has it
-  bytes first_initial = {};                   ///< at the start of the host
+  bytes first_initial = {}; ///< at the start of the host. Only a host has it
 
   /// Encodes the fields of a state up to `version`: of `recorded`, or else of the initial state.
   /// Returns no bytes if that fails.
   [[nodiscard]] bytes initial(const bytes* recorded, std::uint32_t version) const try {
+    const auto* state = outline->in(version).state;
     const wire::detail::any_value value{*state};
     if (recorded && !wire::detail::decode_layers(recorded->view(), "state", *state, value.get()))
       return {};
@@ -59,7 +60,7 @@ struct kind_types {
 
   /// Returns false for an initial state that comes from a clock, or is random.
   [[nodiscard]] bool has_fixed_initial() const {
-    return state && !first_initial.empty() && initial(nullptr, known) == first_initial;
+    return !first_initial.empty() && initial(nullptr, known) == first_initial;
   }
 
   [[nodiscard]] understudy::detail::recorded_layout initial_in(std::uint32_t version) const {
@@ -87,6 +88,8 @@ struct kind_types {
   [[nodiscard]] expected<void> check_rules(std::uint32_t in_use) const {
     if (since > in_use || in_use >= own)
       return {};
+    if (const auto& used = outline->in(in_use); &used != outline)
+      return kind_types{name, used}.check_rules(in_use);
     const auto marks = types.marks({early_value::unstated});
     const auto open = marks.upper_bound(in_use);
     if (open == marks.end())
@@ -101,6 +104,80 @@ struct kind_types {
             + ", understudy::may_drop`. To let such a message wait "
               "for the switch, begin it with `"
             + version + ", understudy::must_wait`");
+  }
+
+  /// Fails unless each struct continues the messages and the initial state of its previous one.
+  [[nodiscard]] expected<void> check_previous() const {
+    if (!outline->previous)
+      return {};
+    const kind_types old{name, *outline->previous};
+    auto alone = *outline;
+    alone.previous = nullptr;
+    auto continued = kind_types{name, alone}.types;
+    continued.ignores_state = true;
+    if (const auto good = continued.check(old.types.record_in(outline->struct_since - 1)); !good)
+      return fail(good.error().code, "kind " + name
+                                         + ": the new struct must keep the messages and replies of "
+                                           "`previous`, but "
+                                         + good.error().detail);
+    if (const auto first = initial(nullptr, known);
+        first == initial(nullptr, known) && first != converted_initial())
+      return fail(errc::version_unsupported,
+                  "kind " + name
+                      + ": `from` must turn the initial state of `previous` into the new initial "
+                        "state, because an actor that has kept its initial values has stored "
+                        "nothing");
+    return old.check_previous();
+  }
+
+  /// Returns no bytes if the conversion fails.
+  [[nodiscard]] bytes converted_initial() const try {
+    const wire::detail::any_value value{*outline->state};
+    outline->convert(wire::detail::any_value{*outline->previous->state}.get(), value.get());
+    return wire::detail::encode_layers(value.view(),
+                                       {.used = known, .order = wire::item_order::sorted});
+  } catch (...) {
+    return {};
+  }
+
+  /// Fails if the data needs a struct that this build does not have, or does not name.
+  [[nodiscard]] expected<void> check_structs(const mail::read_layouts::reply& got) const {
+    const auto refusal = [&](std::uint32_t version, const std::string& remedy) {
+      return fail(errc::version_unsupported,
+                  "kind " + name + ": " + std::to_string(states_below(version, got))
+                      + " names have the struct before version " + std::to_string(version)
+                      + ", which this build does not have. " + remedy);
+    };
+    const std::string keep = "Keep it as `previous` until nodectl finish-update has converted them";
+    const auto oldest = outline->in(0).struct_since;
+    const auto used = got.census.version;
+    if (states_below(oldest, got) > 0 || (since <= used && used < oldest))
+      return refusal(oldest, keep);
+    if (const auto found = got.structs.find(name); found != got.structs.end()
+                                                   && outline->struct_since < found->second
+                                                   && found->second <= known)
+      return states_below(found->second, got) > 0
+                 ? refusal(found->second, keep)
+                 : fail(
+                       errc::version_unsupported,
+                       "kind " + name + ": version " + std::to_string(found->second)
+                           + " has replaced its struct. If you have deleted the earlier one, write "
+                             "`using previous = understudy::retired<\""
+                           + name + "\">;`");
+    if (const auto found = got.recorded.find(name);
+        found != got.recorded.end() && !layout_table::is_provisional(found->second)
+        && found->second.version < since && states_below(since, got) > 0 && !types.overrides)
+      return refusal(since, keep);
+    return {};
+  }
+
+  [[nodiscard]] std::uint64_t states_below(std::uint32_t version,
+                                           const mail::read_layouts::reply& got) const {
+    std::uint64_t sum = 0;
+    if (const auto found = got.states.find(name); found != got.states.end())
+      for (const auto& [stored, count] : found->second)
+        sum += stored < version ? count : 0;
+    return sum;
   }
 
   /// Works like `build_types::check_new_fields`. A sender's record counts as none.
@@ -138,7 +215,11 @@ struct kind_types {
       if (stored.version < since)
         return {};
     }
-    const auto doubt = types.check(stored, std::min(known, stored.version));
+    auto compared = types;
+    // A caller with an earlier struct can still send. Each state that it reads shows its struct.
+    const auto newest = got.structs.find(name);
+    compared.ignores_state = newest != got.structs.end() && newest->second > outline->struct_since;
+    const auto doubt = compared.check(stored, std::min(known, stored.version));
     if (!doubt)
       return fail(doubt.error().code, "kind " + name + ": " + doubt.error().detail);
     return doubt->empty() ? "" : "kind " + name + ": " + *doubt;

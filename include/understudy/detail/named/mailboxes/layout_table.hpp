@@ -35,11 +35,14 @@ struct read_layouts {
     bool can_record = false; ///< version 4 is in use
     detail::kind_census census = {};
     versions_by_kind own_versions = {};
+    versions_by_kind structs = {}; ///< the newest of each kind that has replaced another
+    /// The numbers of stored states, by their kind and version.
+    std::map<std::string, std::map<std::uint32_t, std::uint64_t>> states = {};
 
     friend bool operator==(const reply&, const reply&) = default;
     template <class Archive> void serialize(Archive& archive) {
       archive(recorded, can_record);
-      understudy::detail::added_in_protocol<13>(archive, census, own_versions);
+      understudy::detail::added_in_protocol<13>(archive, census, own_versions, structs, states);
       if constexpr (Archive::is_loading::value)
         detail::old_replies::take_census_row(*this);
     }

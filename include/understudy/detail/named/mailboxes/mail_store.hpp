@@ -18,6 +18,7 @@
 #include <understudy/detail/named/mailboxes/message_table.hpp>
 #include <understudy/detail/named/mailboxes/replacement_table.hpp>
 #include <understudy/detail/named/mailboxes/slot_table.hpp>
+#include <understudy/detail/named/mailboxes/struct_table.hpp>
 #include <understudy/detail/named/mailboxes/takeover_table.hpp>
 
 #include <algorithm>
@@ -78,9 +79,9 @@ template <class = void> struct lazy_mail_store {
   std::uint32_t version_of_old_requests = 1;
   cow_map<mail::address, entry_store> entries; ///< from version 7 on. Each name has a state too
   std::uint64_t entry_bytes = 0;               ///< derived from `entries`
+  struct_table structs;                        ///< only its counts exist before version 7
 
   std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
-  cow_map<std::string, std::uint64_t> states_by_kind; ///< derived from `states`
   /// See `mail::list_void_results`. No snapshot has them, so no command may depend on them.
   cow_map<std::pair<log_index, mail::turn_number>, mail::list_void_results::item> void_results;
 
@@ -200,8 +201,7 @@ template <class = void> struct lazy_mail_store {
     const auto* before = is_new ? nullptr : &place->second;
     state_bytes = state_bytes - size_of(name, before) + size_of(name, next);
     large_states = large_states - is_large(before) + is_large(next);
-    if ((before != nullptr) != (next != nullptr))
-      count_name(name, next != nullptr);
+    structs.count(name, before, next);
     if (next)
       place->second = *next;
     else
@@ -210,12 +210,17 @@ template <class = void> struct lazy_mail_store {
       store_entries(name, {}, at);
     if (format >= 3)
       changes.add(name, at.index);
+    order_conversion(name, next, at); // the cursor may have passed the name
   }
 
-  void count_name(const mail::address& name, bool is_new) {
-    const auto kind = name.substr(0, name.find('/'));
-    if (auto& count = states_by_kind[kind]; (is_new ? ++count : --count) == 0)
-      states_by_kind.erase(kind);
+  /// Has no effect if `state` has the newest struct of its kind.
+  void order_conversion(const mail::address& name, const mail::payload* state,
+                        const applied_at& at) {
+    if (!structs.is_previous(name, state))
+      return;
+    const auto* first = messages.first().find_value(messages.mailbox_of(name).turn);
+    if (!first || !first->what.only_converts())
+      messages.add({{name}}, at);
   }
 
   void count_large_states() {
@@ -432,7 +437,7 @@ template <class = void> struct lazy_mail_store {
       archive(journal);
     }
     if (marked & mark_of(7)) {
-      archive(version_of_old_requests, entries);
+      archive(version_of_old_requests, entries, structs);
       messages.serialize_dates(archive);
     } else if constexpr (Archive::is_loading::value) {
       version_of_old_requests = version;
@@ -443,9 +448,9 @@ template <class = void> struct lazy_mail_store {
         format = marked & mark_of(one) ? one : format;
       messages.use_format(format);
       count_large_states();
-      states_by_kind.clear();
+      structs.counts.clear();
       for (const auto& one : std::as_const(states))
-        count_name(one.first, true);
+        structs.count(one.first, nullptr, &one.second);
       entry_bytes = 0;
       for (const auto& one : std::as_const(entries))
         entry_bytes += one.second.total_bytes();

@@ -4,6 +4,7 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
+#include <understudy/detail/named/mailboxes/conversion_rules.hpp>
 #include <understudy/detail/named/mailboxes/entry_rules.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
@@ -25,15 +26,6 @@
 
 namespace understudy::structures::detail {
 
-[[nodiscard]] inline expected<void> check_payload(const mail_store& in, std::string_view what,
-                                                  const mail::payload& data,
-                                                  std::string_view limit_name,
-                                                  std::uint64_t limit) {
-  if (auto bad = check_size(what, data.data.size(), limit_name, limit))
-    return fail_publicly(errc::too_large, std::move(*bad));
-  return in.check_version(what, data.version);
-}
-
 [[nodiscard]] inline complaint check_address(const mail_store& in, const mail::address& to) {
   if (in.format >= 6 && mail::lacks_name(to))
     return mail::empty_name_text(to);
@@ -49,15 +41,6 @@ namespace understudy::structures::detail {
     return fail_publicly(errc::rejected, "a date needs version 7 of mailboxes, and follows 1970");
   return check_payload(in, "a message", what.body, "message_bytes_max",
                        in.limits.message_bytes_max);
-}
-
-/// A state may shrink above a lowered limit.
-[[nodiscard]] inline expected<void> check_state(const mail_store& in, const mail::address& name,
-                                                const mail::payload& next) {
-  const auto most = in.limits.state_bytes_max;
-  const auto* before = next.data.size() > most ? in.states.find_value(name) : nullptr;
-  const bool shrinks = before && next.data.size() <= before->data.size();
-  return check_payload(in, "the state", next, "state_bytes_max", shrinks ? UINT64_MAX : most);
 }
 
 /// Returns the changes that a result makes. Before version 5, a period has canceled its timer.
@@ -218,7 +201,8 @@ inline mail::verdict commit_result(mail_store& in, const mail::timed_result& r,
   const auto& name = r.of.name;
   auto entries = check_result(in, r).and_then([&] {
     return entries_after(in, name, r.state ? &*r.state : nullptr, r.entries,
-                         r.limits.value_or(mail::name_limits{}).entries_max);
+                         r.limits.value_or(mail::name_limits{}).entries_max,
+                         in.limits.state_bytes_max);
   });
   if (!entries && excess && entries.error().code == errc::too_large && may_turn_away(in, r)) {
     in.note_void(r.of.turn, entries.error().detail, at);
@@ -297,6 +281,8 @@ inline mail::verdict apply_result(mail_store& in, const mail::timed_result& r, c
     return mail::verdict::outdated;
   }
   const auto turn = r.of.turn;
+  if (r.how == mail::ending::converted && in.format >= 7)
+    return apply_conversion(in, r, at);
   if (r.how == mail::ending::handled || r.how == mail::ending::refused)
     if (const auto why = objection_to(in, r, at))
       return set_result_aside(in, turn, *why, at);

@@ -163,6 +163,8 @@ public:
   [[nodiscard]] std::uint64_t waiting() const { return first_.size() + later_.size(); }
   [[nodiscard]] std::uint64_t delayed() const { return delayed_.size() + dated_.size(); }
   [[nodiscard]] std::uint64_t total_bytes() const { return bytes_; }
+  /// Counts the messages that only convert, including those that are set aside.
+  [[nodiscard]] std::uint64_t conversions() const { return conversions_; }
 
   [[nodiscard]] std::optional<log_time> due() const {
     const auto next = next_delayed();
@@ -703,6 +705,7 @@ private:
 
   void count(const stored_message& added, std::uint64_t place = 0) {
     bytes_ += added.size();
+    conversions_ += added.what.only_converts() ? 1U : 0U;
     if (!added.caller_name.empty()) {
       auto& own = by_caller_[added.caller_name];
       own = {own.messages + 1, own.bytes + added.size()};
@@ -721,6 +724,7 @@ private:
 
   void discount(const stored_message& removed) {
     bytes_ -= removed.size();
+    conversions_ -= removed.what.only_converts() ? 1U : 0U;
     if (!removed.caller_name.empty()) {
       auto& own = by_caller_.at(removed.caller_name);
       if (own = {own.messages - 1, own.bytes - removed.size()}; own.messages == 0)
@@ -802,6 +806,7 @@ private:
   cow_set<message_number> need_space_;
   cow_map<std::string, holding> by_caller_;
   std::uint64_t bytes_ = 0;
+  std::uint64_t conversions_ = 0;
 };
 
 using message_table = lazy_message_table<>;

@@ -89,13 +89,13 @@ inline mail::set_state::reply apply_set_state(mail_store& in, const mail::set_st
   const auto* before = in.states.find_value(name);
   if (const auto good = check_state(in, name, c.state); !good)
     throw refusal{good.error()};
-  auto entries = entries_after(in, name, &c.state, changes, UINT64_MAX);
+  auto entries = entries_after(in, name, &c.state, changes, UINT64_MAX, in.limits.state_bytes_max);
   if (!entries)
     throw refusal{entries.error()};
-  const auto& stored = in.entries_of(name);
-  const auto old_size = mail_store::size_of(name, before) + stored.total_bytes();
-  if (mail_store::size_of(name, &c.state) + (*entries ? **entries : stored).total_bytes()
-      > old_size + in.free_bytes(false))
+  if (in.entries.contains(name)
+      && in.structs.struct_in(name, before->version) != in.structs.struct_in(name, c.state.version))
+    refuse("the stored entries belong to another struct of the kind: set a state of that struct");
+  if (!has_space_for(in, name, c.state, *entries))
     refuse("the state would raise the data above twice bytes_max");
   mail::set_state::reply reply{.digest = in.digest_of(name)};
   if (before)
@@ -239,8 +239,8 @@ find_delayed(const mail_store& in, const mail::list_delayed& q, log_time now) {
 [[nodiscard]] inline mail::count_kinds::reply count_by_kind(const mail_store& in) {
   constexpr std::size_t visited_max = 100'000;
   std::map<std::string_view, mail::count_kinds::item> all;
-  for (const auto& [kind, count] : in.states_by_kind | std::views::take(mail::batch_max))
-    all[kind].names = count;
+  for (const auto& [key, count] : in.structs.counts | std::views::take(visited_max))
+    all[key.first].names += count;
   for (const auto& [name, box] : in.messages.boxes() | std::views::take(visited_max))
     all[mail::kind_in(name)].waiting += box.size;
   for (const auto& [id, one] : in.messages.aside() | std::views::take(visited_max))

@@ -42,7 +42,8 @@ check_of_kinds(std::vector<kind_types> kinds, std::uint16_t member, bool names_s
     if (!got)
       return {};
     for (const auto& one : kinds)
-      if (auto good = one.check_stored(*got); !good)
+      if (auto good = one.check_structs(*got).and_then([&] { return one.check_stored(*got); });
+          !good)
         return good;
     return names_service ? check_same_service(kinds, *got) : expected<void>{};
   };

@@ -125,7 +125,9 @@ private:
         on_failure(numbers, found.error());
       } else if (place < found->states.size()) {
         auto summary = found->entries.extract(place);
-        mail::read_entries::reply own{std::move(found->states[place++])};
+        const auto since = found->structs.extract(place);
+        mail::read_entries::reply own{.state = std::move(found->states[place++]),
+                                      .struct_since = since ? since.mapped() : 0};
         if (summary)
           own.summary = std::move(summary.mapped());
         on_state(numbers, {{}, std::move(own)}, *got, std::get<3>(how), now);

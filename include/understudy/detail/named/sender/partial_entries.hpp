@@ -33,6 +33,7 @@ public:
       : asked_{std::move(asked)}, got_{std::move(got)} {}
 
   [[nodiscard]] const std::optional<mail::payload>& state() const { return got_.state; }
+  [[nodiscard]] std::uint32_t struct_since() const { return got_.struct_since; }
   [[nodiscard]] bool has_any() const { return got_.summary.digest != 0; }
 
   [[nodiscard]] std::uint64_t count(std::uint8_t container) const override {

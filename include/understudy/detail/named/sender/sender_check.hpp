@@ -58,8 +58,10 @@ public:
   void read(instant now) {
     if (!calls_.is_free(now))
       return;
-    calls_.ask_leader(mail::read_layouts{}, period, [this](const auto& got, instant then) {
+    calls_.ask_leader(mail::read_layouts{}, period, [this](auto got, instant then) {
       read_at_ = then;
+      if (got)
+        got->states.clear(); // no verdict depends on them
       if (!got && !layouts_ && understudy::detail::is_lasting_error(got.error().code))
         layouts_.emplace();
       if (!got || layouts_ == *got)

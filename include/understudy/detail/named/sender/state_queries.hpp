@@ -36,10 +36,12 @@ public:
     if (what.answer != opener_) { // two types of one process can have the same kind_name
       opener_ = what.answer;
       const auto& own = stored_->state();
-      state_ = guarded([&] { return opener_(own ? &own->data : nullptr); });
-      if (state_ && state_->attach)
-        state_->attach(stored_);
-      else if (!state_ && stored_->has_any())
+      state_ = guarded([&] {
+        return opener_(
+            {own ? &own->data : nullptr, own ? own->version : 1, stored_->struct_since(), stored_});
+      });
+      missing_ = stored_->take_missing();
+      if (!state_ && state_.error().code == errc::undecodable && stored_->has_any())
         understudy::detail::append_public(
             state_.error(),
             ". If the kind now has an entry_map in place of a map, update this program");
@@ -66,6 +68,8 @@ private:
   }
 
   [[nodiscard]] expected<tagged_reply> reply_to(const bytes& asked, const asked_by& by) const {
+    if (missing_)
+      return tagged_reply{.missing = missing_};
     if (!state_)
       return tl::unexpected{state_.error()};
     const auto got = guarded([&] { return state_->answer(asked, by); });
@@ -77,6 +81,7 @@ private:
   std::shared_ptr<const partial_entries> stored_;
   understudy::detail::state_answerer opener_ = nullptr;
   expected<understudy::detail::opened_state> state_;
+  std::optional<std::string> missing_; ///< the conversion of the state needs this entry
   /// By the bytes of the query, and by the caller if the kind reads that.
   std::map<std::pair<std::string, std::string>, expected<tagged_reply>> replies_;
 };

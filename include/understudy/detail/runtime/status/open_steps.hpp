@@ -108,6 +108,8 @@ inline void add_actor_remarks(const std::vector<resource_usage>& usage,
       to.push_back(counted("message") + " set aside: see nodectl aside");
     else if (one.resource == "large_states")
       to.push_back(counted("state") + " near state_bytes_max: see nodectl actors --largest");
+    else if (one.resource == "previous_states")
+      to.push_back(counted("state") + " not yet converted: nodectl finish-update waits for that");
     else if (one.resource == "pauses")
       to.emplace_back("named actors are paused until nodectl resume");
     else if (one.resource == "deferred_trials")

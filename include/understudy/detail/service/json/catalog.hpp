@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -71,6 +72,12 @@ struct catalog {
     std::vector<catalog_entry> requests = {}; ///< the messages by tag, and then the queries
     const understudy::detail::kind_outline* types = nullptr;
     bool has_entries = false; ///< its state has an `entry_map` or an `entry_set`
+    std::shared_ptr<const kind> previous = nullptr; ///< it has no requests
+
+    /// Works like `kind_outline::in`.
+    [[nodiscard]] const kind& in(std::uint32_t version) const {
+      return previous && version < types->struct_since ? previous->in(version) : *this;
+    }
   };
   struct named_member {
     std::string name = {}; ///< empty: the whole state machine

@@ -17,6 +17,7 @@
 #include <algorithm>
 #include <array>
 #include <exception>
+#include <memory>
 #include <set>
 #include <span>
 #include <string>
@@ -50,6 +51,17 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
     made.for_operators = suits_operators(made.structure, name);
     to.push_back(std::move(made));
   }
+}
+
+/// Returns a kind without its requests.
+[[nodiscard]] inline catalog::kind state_of(const understudy::detail::kind_row& row) {
+  const wire::detail::any_value initial{*row.types->state};
+  return {.name = std::string{row.name},
+          .state = row.state(),
+          .types = row.types,
+          .has_entries = !understudy::detail::entry_fields{initial.view()}.empty(),
+          .previous = row.previous ? std::make_shared<const catalog::kind>(state_of(*row.previous))
+                                   : nullptr};
 }
 
 /// Adds the stream of a member if it has `topics`.
@@ -109,10 +121,7 @@ UNDERSTUDY_SEAM expected<catalog> catalog::of(const service_description& service
     for (std::set<std::string> names; const auto& member : service.members)
       add_member(made, member, names);
     for (const auto& row : service.kinds) {
-      auto& one = made.kinds.emplace_back(kind{std::string{row.name}, row.state()});
-      one.types = row.types;
-      const wire::detail::any_value initial{*row.types->state};
-      one.has_entries = !understudy::detail::entry_fields{initial.view()}.empty();
+      auto& one = made.kinds.emplace_back(state_of(row));
       add_entries(one.requests,
                   {.name = one.name + '/',
                    .is = catalog_entry::sort::message,

@@ -135,7 +135,7 @@ private:
     else if (of.is == sort::erased)
       all = "\"erased\":true";
     else if (of.is == sort::stored || of.is == sort::replaced)
-      all = state_json(kind, of.body);
+      all = state_json(kind, of.body, of.version);
     if (of.entries > 0)
       add_to_list(all, "\"entries\":" + std::to_string(of.entries));
     return "\"fields\":{" + all + '}';

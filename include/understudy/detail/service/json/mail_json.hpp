@@ -13,6 +13,8 @@
 #include <understudy/detail/service/json/json_tree.hpp>
 
 #include <algorithm>
+#include <cstdint>
+#include <exception>
 #include <span>
 #include <string>
 #include <vector>
@@ -36,17 +38,47 @@ using understudy::detail::map_entry;
   return data;
 }
 
-/// Returns the field `state`, or `state_bytes` if the kind is null or cannot read it.
+/// Returns the field `state`, or `state_bytes` if the kind is null or cannot read it. The state
+/// of an earlier struct also gets the field `state_version`.
 [[nodiscard]] inline std::string state_json(const catalog::kind* kind, const bytes& data,
+                                            std::uint32_t version,
                                             std::span<const map_entry> page = {}) {
-  if (kind)
-    if (auto field = json_field("state", *kind->state, with_entries(*kind, data, page).view()))
-      return std::move(*field);
+  if (const auto* own = kind ? &kind->in(version) : nullptr;
+      own && own->types->struct_since <= version)
+    if (auto field = json_field("state", *own->state, with_entries(*own, data, page).view()))
+      return std::move(*field)
+             + (own == kind ? "" : ",\"state_version\":" + std::to_string(version));
   return bytes_field("state_bytes", to_base64(data.text()));
+}
+
+/// Takes a `mail::payload`.
+[[nodiscard]] inline std::uint32_t version_in(const json_tree& stored) {
+  return static_cast<std::uint32_t>(std::stoul(stored["version"].text));
+}
+
+/// Returns the field `converted` or `conversion_error` for the state of an earlier struct, and
+/// otherwise an empty text.
+[[nodiscard]] inline std::string converted_json(const catalog::kind& kind,
+                                                const json_tree& stored) try {
+  const bytes data{stored.bytes_in("data")};
+  if (const auto& own = kind.in(version_in(stored)); &own == &kind || own.has_entries)
+    return {};
+  const wire::detail::any_value state{*kind.types->state};
+  const auto done = load_kind_state(*kind.types, {&data, version_in(stored)}, state.get());
+  return done ? json_field("converted", *kind.state,
+                           wire::detail::encode_layers(state.view()).view())
+                    .value_or("")
+              : bytes_field("conversion_error", done.error().detail);
+} catch (const std::exception& e) {
+  return bytes_field("conversion_error", e.what());
+} catch (...) {
+  return {};
 }
 
 /// Returns the fields `message` and `fields`, or `fields_bytes`.
 [[nodiscard]] inline std::string message_json(const catalog::kind* kind, const bytes& data) {
+  if (data.empty())
+    return R"json("message":"(conversion)","fields":{})json";
   if (const auto parts = wire::split_request(data.view());
       kind && parts && parts->tag < kind->requests.size()
       && kind->requests[parts->tag].is == catalog_entry::sort::message) {
@@ -65,8 +97,9 @@ using understudy::detail::map_entry;
     entries.push_back({one.bytes_in("key"), one.bytes_in("value")});
   const auto& state = reply["state"];
   return '{'
-         + (state.items.empty() ? "\"state\":null"
-                                : state_json(kind, bytes{state.bytes_in("data")}, entries))
+         + (state.items.empty()
+                ? "\"state\":null"
+                : state_json(kind, bytes{state.bytes_in("data")}, version_in(state), entries))
          + ',' + bytes_field("rest", to_base64(page.bytes_in("rest"))) + '}';
 }
 
@@ -83,7 +116,7 @@ using understudy::detail::map_entry;
     if (reply.is == json_tree::kind::array && text.size() > converted_bytes_max)
       break;
     if (!item.items.empty() && item.name == "state")
-      add_to_list(text, state_json(kind, bytes{item.bytes_in("data")}));
+      add_to_list(text, state_json(kind, bytes{item.bytes_in("data")}, version_in(item)));
     else if (!item.items.empty() && item.name == "body")
       add_to_list(text, message_json(kind, bytes{item.bytes_in("data")}));
     else if (item.name == "digest")
@@ -92,6 +125,9 @@ using understudy::detail::map_entry;
       add_to_list(text,
                   (item.name.empty() ? "" : '"' + item.name + "\":") + mail_json(all, item, kind));
   }
+  if (kind && !reply["has_state"].text.empty() && !reply["state"].items.empty())
+    if (const auto field = converted_json(*kind, reply["state"]); !field.empty())
+      add_to_list(text, field);
   return text.empty()                         ? reply.dump()
          : reply.is == json_tree::kind::array ? '[' + text + ']'
                                               : '{' + text + '}';

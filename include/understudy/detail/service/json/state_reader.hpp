@@ -106,14 +106,17 @@ struct given_state : converted_value {
 };
 
 /// Returns the state of the actor KIND/NAME as a host would store it. Missing fields get their
-/// initial values if the actor `is_new`.
-[[nodiscard]] inline expected<given_state>
-read_state(const catalog& all, const std::string& address, const std::string& json, bool is_new) {
+/// initial values if the actor `is_new`. The JSON has the struct of `version`.
+[[nodiscard]] inline expected<given_state> read_state(const catalog& all,
+                                                      const std::string& address,
+                                                      const std::string& json, bool is_new,
+                                                      std::uint32_t version) {
   const auto* kind = all.kind_of(address);
   if (!kind || address == kind->name + '/')
     return fail_publicly(errc::invalid_option,
                          "'" + understudy::detail::cut_text(address, 80)
                              + "' must be KIND/NAME, with a kind that admin.api describes");
+  kind = &kind->in(version);
   auto made = bytes_from_json(*kind->state, json, true);
   if (!made)
     return tl::unexpected{std::move(made.error())};
@@ -128,6 +131,7 @@ read_state(const catalog& all, const std::string& address, const std::string& js
                           fields.take_changes(nullptr, 0, understudy::detail::encode_kind_state),
                           fields.by_entry()};
           std::tie(own.data, own.version) = understudy::detail::encode_kind_state(state.view());
+          own.version = std::max(own.version, kind->types->struct_since);
           return own;
         });
   } catch (const conversion_failure& failed) {

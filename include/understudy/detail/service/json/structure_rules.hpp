@@ -47,14 +47,14 @@ namespace understudy::web::detail {
 /// here.
 [[nodiscard]] inline bool suits_operators(std::string_view structure, std::string_view request) {
   if (structure == "mailboxes")
-    return is_among(request, {"revive",        "erase",        "raise_version", "set_limits",
-                              "erase_names",   "read_states",  "list_aside",    "get_usage",
-                              "list_names",    "list_oldest",  "describe_name", "set_key_limits",
-                              "get_key_usage", "pause_names",  "resume_names",  "list_pauses",
-                              "set_aside",     "inspect_name", "list_states",   "list_largest",
-                              "set_state",     "erase_aside",  "erase_actors",  "cancel_timers",
-                              "list_requests", "list_delayed", "drop_replies",  "revive_many",
-                              "erase_many",    "list_callers"});
+    return is_among(request, {"revive",        "erase",        "raise_version",   "set_limits",
+                              "erase_names",   "read_states",  "list_aside",      "get_usage",
+                              "list_names",    "list_oldest",  "describe_name",   "set_key_limits",
+                              "get_key_usage", "pause_names",  "resume_names",    "list_pauses",
+                              "set_aside",     "inspect_name", "list_states",     "list_largest",
+                              "set_state",     "erase_aside",  "erase_actors",    "cancel_timers",
+                              "list_requests", "list_delayed", "drop_replies",    "revive_many",
+                              "erase_many",    "list_callers", "list_conversions"});
   if (structure == "topics")
     return request != "fetch_events";
   if (structure == "queue")

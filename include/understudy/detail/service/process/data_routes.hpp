@@ -46,6 +46,9 @@ public:
       {"GET", "/admin/kinds", false, "", to(&data_routes::count_kinds),
        "`member`, `consistency`, `max_age`, `at_least`, `timeout`",
        "counts the names, waiting messages, dead letters and pauses of each kind"},
+      {"GET", "/admin/conversions", false, "", to(&data_routes::list_conversions),
+       "`member`, `timeout`",
+       "counts the states and messages that still need the previous struct of their kind"},
       {"POST", data + "call/", true, "REQUEST", to(&data_routes::call),
        "`consistency`, `max_age`, `at_least`, `timeout`",
        "sends a command or a query",
@@ -60,7 +63,7 @@ public:
        "`member`, `consistency`, `max_age`, `at_least`, `timeout`",
        "returns the state, the host, the timers and the waiting messages of a named actor"},
       {"PUT", data + "actors/", true, "KIND/NAME", to(&data_routes::set_state),
-       "`member`, `if_digest`, `timeout`",
+       "`member`, `if_digest`, `state_version`, `timeout`",
        "replaces the state of a named actor, and returns the old state",
        {.takes = "object", .gives = "OldState"}},
       {"GET", data + "entries/", true, "KIND/NAME", to(&data_routes::show_entries),
@@ -112,6 +115,11 @@ private:
   /// Returns the path after the first segment below `admin_data_path`.
   [[nodiscard]] static std::string rest_of(const http_request& asked) {
     return asked.path.substr(asked.path.find('/', admin_data_path.size()) + 1);
+  }
+
+  [[nodiscard]] static http_request without(std::string_view parameter, http_request asked) {
+    std::erase_if(asked.query, [&](const name_value& one) { return one.first == parameter; });
+    return asked;
   }
 
   void list(const http_request&, const http_reply& reply) { reply({.body = all_.as_json()}); }
@@ -193,6 +201,23 @@ private:
     ask_mailboxes("count_kinds", {}, asked, reply);
   }
 
+  void list_conversions(const http_request& asked, const http_reply& reply) {
+    std::string structs;
+    for (const auto& one : all_.kinds)
+      if (const auto since = one.types->struct_since; since > 0)
+        add_to_list(structs, '{' + bytes_field("kind", one.name)
+                                 + ",\"since\":" + std::to_string(since) + '}');
+    ask_mailboxes("list_conversions", {}, asked, reply, "\"structs\":[" + structs + ']');
+  }
+
+  /// With several `mailboxes`, it returns the lowest version.
+  [[nodiscard]] std::uint32_t kinds_version() const {
+    std::uint64_t lowest = UINT32_MAX;
+    for (const auto& one : admin_.status().measures.usage)
+      lowest = one.resource == "kinds_version" ? std::min(lowest, one.used) : lowest;
+    return static_cast<std::uint32_t>(lowest);
+  }
+
   void show_actor(const http_request& asked, const http_reply& reply) {
     ask_mailboxes("inspect_name", {{"name", rest_of(asked)}}, asked, reply);
   }
@@ -201,9 +226,7 @@ private:
     const auto from = from_base64(asked.parameter("from").value_or(""));
     if (!from)
       return reply(error_answer("invalid_option", "from must be the `rest` of an earlier page"));
-    auto plain = asked;
-    std::erase_if(plain.query, [](const name_value& one) { return one.first == "from"; });
-    ask_mailboxes("read_entries", {{"name", rest_of(asked)}}, std::move(plain), reply,
+    ask_mailboxes("read_entries", {{"name", rest_of(asked)}}, without("from", asked), reply,
                   "\"ranges\":[{" + bytes_field("from", *from) + ",\"size\":4096}]");
   }
 
@@ -221,15 +244,20 @@ private:
     const auto digest = asked.parameter("if_digest");
     if (digest)
       fields.emplace_back("if_digest", *digest);
-    const auto state = read_state(all_, rest_of(asked), asked.body, digest == "0");
+    const auto given = asked.parameter("state_version");
+    const auto version = given ? parse_number<std::uint32_t>(*given) : kinds_version();
+    if (!version)
+      return reply(error_answer("invalid_option", "state_version must be a version of the kinds"));
+    const auto state = read_state(all_, rest_of(asked), asked.body, digest == "0", *version);
     if (!state)
       return reply(error_answer(state.error(), may_be_retry(asked)));
     // The state may have secrets, or data that must be erasable.
     log("set-state", rest_of(asked) + ", " + std::to_string(asked.body.size()) + " bytes");
     const bool has_entries = !state->kept.empty()
                              || (!state->entries.empty() && admin_.status().protocol_version >= 13);
-    ask_mailboxes(has_entries ? "set_entries" : "set_state", fields, asked, reply,
-                  state->as_json(has_entries), state->newest);
+    ask_mailboxes(has_entries ? "set_entries" : "set_state", fields,
+                  without("state_version", asked), reply, state->as_json(has_entries),
+                  state->newest);
   }
 
   void show_aside(const http_request& asked, const http_reply& reply) {

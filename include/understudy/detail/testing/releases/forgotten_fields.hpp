@@ -21,6 +21,8 @@ class forgotten_fields {
 public:
   /// `whole` is a state machine, or the state of a kind.
   template <class T> void search([[maybe_unused]] const T& whole) {
+    if constexpr (understudy::detail::has_previous<T>)
+      search(typename T::previous{});
     if constexpr (!state_machine<T>) {
       search_value(whole);
       search_requests<T>();

@@ -68,6 +68,9 @@ struct kinds_build {
 
 /// Adds a line for the state of `K`, and for each message or query that exists in `version`.
 template <class K> void add_kind_layouts(std::uint32_t version, release_lines& to) {
+  if constexpr (understudy::detail::has_previous<K>)
+    if (version < since_of<K>)
+      add_kind_layouts<typename K::previous>(version, to);
   if (version < since_of<K>)
     return;
   const layout_archive layout{wire::field_versions{version}};
@@ -109,10 +112,18 @@ inline void add_choices(const wire::detail::description& type, const std::string
 
 /// Adds the positions of the fields of plain structs. The ranks in a layout follow the declaration,
 /// so they cannot show that two such fields are swapped.
-inline void add_positions(const wire::detail::build_types& of, release_lines& to) {
+inline void add_positions(const wire::detail::build_types& of, release_lines& to,
+                          const std::string& suffix = {}) {
   for (const auto& [field, position] : of.field_positions())
-    if (const auto key = std::string{position_prefix} + key_part(field); !find_line(to, key))
+    if (const auto key = std::string{position_prefix} + key_part(field + suffix);
+        !find_line(to, key))
       to.push_back({key, std::to_string(position)});
+}
+
+/// Returns the name of a kind in the keys of its constants, which each of its structs has anew.
+template <class K> [[nodiscard]] std::string struct_label() {
+  return std::string{K::kind_name}
+         + (understudy::detail::replaces_struct<K> ? " since " + std::to_string(since_of<K>) : "");
 }
 
 /// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
@@ -120,36 +131,49 @@ template <class K> void add_kind_constants(release_lines& to) {
   const auto description_of = [](const auto& value) {
     return wire::detail::description_of(value, {}, wire::detail::naming::recorded);
   };
-  to.push_back({kind_key("sample", "initial state", K::kind_name),
+  if constexpr (understudy::detail::has_previous<K>)
+    add_kind_constants<typename K::previous>(to);
+  const auto label = struct_label<K>();
+  to.push_back({kind_key("sample", "initial state", label),
                 to_hex(structures::mail::encode_state(K{}).data)});
   add_positions(
-      {std::bind_front(understudy::detail::list_kind, understudy::detail::outline_of_kind<K>)}, to);
-  add_choices(*description_of(K{}), "state", K::kind_name, to);
+      {std::bind_front(understudy::detail::list_kind, understudy::detail::outline_of_kind<K>)}, to,
+      label.substr(std::string_view{K::kind_name}.size()));
+  add_choices(*description_of(K{}), "state", label, to);
   for_each_request<K>([&]<class R>(const R& request, const request_place& at) {
-    add_choices(*description_of(request), at.text(), K::kind_name, to);
+    add_choices(*description_of(request), at.text(), label, to);
     if constexpr (!std::is_void_v<structures::reply_of<K, R>>) {
       const request_place reply{at.list == "query" ? "query reply" : "reply", at.number};
-      add_choices(*description_of(structures::reply_of<K, R>{}), reply.text(), K::kind_name, to);
+      add_choices(*description_of(structures::reply_of<K, R>{}), reply.text(), label, to);
     }
   });
 }
 
-/// A state, a message or a query of one of `Kinds`.
+template <class T, class K>
+concept previous_of = understudy::detail::has_previous<K> && std::same_as<T, typename K::previous>;
+
+/// A state, a previous state, a message or a query of one of `Kinds`.
 template <class T, class... Kinds>
-concept kind_sample
-    = ((std::same_as<T, Kinds> || structures::message_of<T, Kinds> || query_of<T, Kinds>) || ...);
+concept kind_sample = ((std::same_as<T, Kinds> || previous_of<T, Kinds>
+                        || structures::message_of<T, Kinds> || query_of<T, Kinds>)
+                       || ...);
 
 /// Adds a line if `sample` is a state, a message or a query of `K`.
 template <class K, class T>
 void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
-  [[maybe_unused]] const auto add = [&to](const std::string& type, const bytes& data) {
-    std::string key;
-    for (std::size_t rank = 1; key.empty() || find_line(to, key); ++rank)
-      key = kind_key("sample", type + " " + std::to_string(rank), K::kind_name);
-    to.push_back({key, to_hex(data)});
-  };
+  [[maybe_unused]] const auto add
+      = [&to](const std::string& type, const bytes& data, std::string_view of = K::kind_name) {
+          std::string key;
+          for (std::size_t rank = 1; key.empty() || find_line(to, key); ++rank)
+            key = kind_key("sample", type + " " + std::to_string(rank), of);
+          to.push_back({key, to_hex(data)});
+        };
+  if constexpr (previous_of<T, K>) {
+    add_kind_sample<T>(sample, to);
+    add("converted state", structures::mail::encode_state(K::from(sample)).data, struct_label<K>());
+  }
   if constexpr (std::same_as<T, K>)
-    add("state", structures::mail::encode_state(sample).data);
+    add("state", structures::mail::encode_state(sample).data, struct_label<K>());
   else if constexpr (structures::message_of<T, K>)
     add(wire::detail::plain_name(typeid(T)), structures::letter_to<K>("", sample).body.data);
   else if constexpr (query_of<T, K>)
@@ -160,7 +184,8 @@ void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
 template <class... Kinds, class... Samples>
 [[nodiscard]] kinds_build kinds_of(const Samples&... samples) {
   using structures::detail::kind_types;
-  kinds_build all{.types = {kind_types{{}, understudy::detail::outline_of_kind<Kinds>}...}};
+  kinds_build all{.types = {kind_types{std::string{Kinds::kind_name},
+                                       understudy::detail::outline_of_kind<Kinds>}...}};
   for (const auto& one : all.types)
     all.version = std::max(all.version, one.known);
   all.add_layouts = [](std::uint32_t version, release_lines& to) {

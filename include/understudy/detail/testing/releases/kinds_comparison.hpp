@@ -8,6 +8,7 @@
 #include <understudy/detail/testing/releases/kind_lines.hpp>
 #include <understudy/detail/testing/releases/release_file.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <map>
@@ -38,6 +39,9 @@ public:
         if (!keys_.contains(own.key) && !records_query(own))
           all += recorded.path + ": the file lacks `" + own.key + " = " + own.value
                  + "`. A new kind or message needs `since`, and a new version\n";
+    for (const auto& one : build_.types)
+      if (const auto good = one.check_previous(); !good)
+        all += good.error().detail + "\n";
     return all;
   }
 
@@ -62,6 +66,16 @@ private:
     return lines;
   }
 
+  /// Returns true for the layout of a retired struct, and for a query of any earlier struct,
+  /// because callers run those of the newest one.
+  [[nodiscard]] bool is_unused(const release_line& line, std::uint32_t version) const {
+    return std::ranges::any_of(build_.types, [&](const auto& one) {
+      const auto& own = records_query(line) ? *one.outline : one.outline->in(version);
+      return one.since <= version && version < own.struct_since
+             && line.key.ends_with(" of " + key_part(one.name));
+    });
+  }
+
   /// Returns an empty text if this build agrees with the line.
   [[nodiscard]] std::string difference_in(const std::string& path, const release_line& line) {
     const auto compare = [&](const std::string& what, const std::string& own) {
@@ -78,6 +92,8 @@ private:
     }
     if (version > build_.version)
       return "this build has only version " + std::to_string(build_.version);
+    if (is_unused(line, version))
+      return {};
     if (!versions_.contains(version))
       versions_[version] = {path, layouts_in(version)};
     const auto* own = find_line(versions_[version].layouts, line.key);

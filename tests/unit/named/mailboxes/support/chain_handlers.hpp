@@ -63,9 +63,15 @@ struct chain_step {
 /// A message. Its handler takes the first step, and asks for the rest.
 using chain_steps = std::vector<chain_step>;
 
+/// The new struct of an account has thousandths of a cent, in as many bytes as the first one.
+[[nodiscard]] inline int units_in(std::uint32_t version) {
+  return version > 1 ? 1'000 : 1;
+}
+
 /// An operator may have set other bytes.
 [[nodiscard]] inline int balance_in(const std::optional<mail::payload>& state) {
-  return wire::decode<int>(state.value_or(mail::payload{}).data.view()).value_or(100);
+  const auto [data, version] = state.value_or(mail::payload{});
+  return wire::decode<int>(data.view()).value_or(100 * units_in(version)) / units_in(version);
 }
 
 class chain_handlers {
@@ -96,6 +102,8 @@ protected:
   std::map<std::string_view, std::uint64_t> events;
   std::size_t value_bytes = 1;   ///< at an event
   std::set<std::uint64_t> acted; ///< the seeds of the messages that may have had an outside effect
+  std::uint32_t struct_since = UINT32_MAX; ///< of the new structs of accounts and transfers
+  double conversion_failures = 0;          ///< the chance that a conversion throws
 
 private:
   using handler_step = structures::detail::handler_step;
@@ -119,6 +127,13 @@ private:
       followers_ = {what.followers.begin(), what.followers.end()};
       run_ends_ = in_.now() + structures::detail::thread_slice;
       open(what);
+      if (what.body.empty() || (start_.state && start_.state->version < own_struct()))
+        return run_conversion();
+      all_.require(!start_.state || !is_reshaped() || start_.state->version == own_struct(),
+                   "A30: a handler gets the state of another struct");
+      all_.events["handlers of a previous struct after the switch"]
+          += is_reshaped() && own_struct() == 1
+             && all_.world().read(mail::get_usage{}).version >= all_.struct_since;
       if (mail::kind_in(start_.name) == event_kind)
         return run_first_at_event();
       const bool blocks = mail::kind_in(start_.name) != quick_kind && !is_account();
@@ -161,9 +176,43 @@ private:
   private:
     void open(const mail::timed_work& what) {
       work_ = what;
-      steps_ = wire::decode<chain_steps>(what.body.view()).value();
+      steps_ = what.body.empty() ? chain_steps(1)
+                                 : wire::decode<chain_steps>(what.body.view()).value();
       began_ = in_.now();
       has_doubted_ = acts_outside_ = false;
+    }
+
+    [[nodiscard]] bool is_reshaped() const {
+      return is_account() || mail::kind_in(start_.name) == "transfer";
+    }
+
+    /// Returns the version of the states that this actor stores.
+    [[nodiscard]] std::uint32_t own_struct() const {
+      return is_reshaped() && start_.version >= all_.struct_since ? all_.struct_since : 1;
+    }
+
+    [[nodiscard]] mail::payload state_with(int balance) const {
+      return {wire::encode(balance * units_in(own_struct())), own_struct()};
+    }
+
+    void run_conversion() {
+      after(all_.world().random.between(interval{0}, std::chrono::milliseconds{5}),
+            [this] { convert(); });
+    }
+
+    void convert() {
+      mail::timed_result done{{.how = mail::ending::converted}};
+      if (start_.state && start_.state->version < own_struct()) {
+        const bool fails = all_.world().random.chance(all_.conversion_failures);
+        ++all_.events[fails                ? "failed conversions"
+                      : work_.body.empty() ? "conversions in the background"
+                                           : "conversions for a message"];
+        if (fails)
+          done.reply = bytes{"it threw"};
+        else
+          done.state = state_with(balance_in(start_.state));
+      }
+      conclude(std::move(done));
     }
 
     /// Each attempt decides anew whether it awaits something, or takes its key.
@@ -218,6 +267,8 @@ private:
       after(has_doubted_ ? interval{0} : steps_.front().time, [this] {
         if (has_doubted_)
           conclude({});
+        else if (work_.body.empty()) // a follower
+          convert();
         else if (!has_time())
           conclude({{.how = mail::ending::crashed}, {}, mail::retry_terms::cut_short()});
         else if (is_account())
@@ -341,7 +392,7 @@ private:
         return conclude({{.how = mail::ending::crashed}});
       if (next < 0 || own.refuses)
         return conclude({{.how = mail::ending::refused, .reply = wire::encode(own)}});
-      start_.state = {wire::encode(next)};
+      start_.state = state_with(next);
       mail::timed_result done{
           {.reply = wire::encode(own), .state = own.cents != 0 ? start_.state : std::nullopt}};
       if (own.declines)
@@ -385,8 +436,9 @@ private:
         result_ = {{}, {{"fee", letter_for(steps_).body}, {"fee", {}, std::chrono::seconds{3}}}};
         co_return;
       }
-      if (work_.format >= 7) // the price follows `me.version()` and `me.now()`
-        own.cents += static_cast<int>(work_.version % 5 + work_.time / std::chrono::seconds{1} % 3);
+      if (work_.format >= 7) // the price follows the struct, `me.version()` and `me.now()`
+        own.cents += static_cast<int>(own_struct() + work_.version % 5
+                                      + work_.time / std::chrono::seconds{1} % 3);
       const int balance = co_await query_balance(steps_.at(1).name);
       std::array<int, 2> parts{own.cents, own.cents};
       std::array ends{errc::rejected, errc::rejected};
@@ -434,7 +486,7 @@ private:
       if (own.crashes)
         return all_.on_crash(in_, work_);
       mail::timed_result done{{.how = own.refuses ? mail::ending::refused : mail::ending::handled,
-                               .state = mail::payload{wire::encode(work_.id)}}};
+                               .state = mail::payload{wire::encode(work_.id), own_struct()}}};
       if (own.sets_timer)
         done.timers.push_back({"t", letter_for({{own.name}}).body, std::chrono::seconds{1}});
       if (const auto date = work_.time + own.alarm; own.alarm > interval{0})
@@ -454,8 +506,8 @@ private:
         what.again = mail::retry_terms::of_run(start_.number.value);
       if (what.again.run)
         what.again.run->acts_outside = acts_outside_;
-      if (what.how == mail::ending::crashed || followers_.empty() || has_doubted_ || !in_.is_held()
-          || in_.now() >= run_ends_)
+      if (what.how == mail::ending::crashed || what.how == mail::ending::converted
+          || followers_.empty() || has_doubted_ || !in_.is_held() || in_.now() >= run_ends_)
         return in_.host->on_handled(start_.number, std::move(what), in_.now());
       const auto took = in_.now() - began_;
       open(followers_.front());

@@ -46,6 +46,8 @@ public:
 
   /// Takes a message that the operator has seen. If it is a deposit, it accounts for its transfer.
   void note(const mail::payload& message) {
+    if (message.data.empty()) // a conversion
+      return;
     if (const auto step = wire::decode<chain_steps>(message.data.view()).value().front();
         step.cents > 0)
       told_.insert(step.transfer);

@@ -125,6 +125,8 @@ UNDERSTUDY_SEAM mail::read_states::reply mailboxes::query(const mail::read_state
     const auto* state = all_.states.find_value(*name);
     if (const auto* entries = all_.entries.find_value(*name))
       found.entries[found.states.size()] = entries->summary();
+    if (const auto since = state ? all_.structs.struct_in(*name, state->version) : 0; since > 0)
+      found.structs[found.states.size()] = since;
     found.states.push_back(state ? std::optional{*state} : std::nullopt);
     space.add(detail::mail_store::size_of(*name, state));
   }
@@ -159,6 +161,7 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::renew& c, const appli
   if (token.value != 0) {
     note_renewal(c.host, at);
     all_.messages.offer_space(all_.free_bytes(), at);
+    detail::order_conversions(all_, at);
   }
   return token;
 }
@@ -246,6 +249,12 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
   if (!found.can_record || all_.is_new())
     return found;
   found.own_versions = all_.layouts.own_versions();
+  for (const auto& [kind, all] : all_.structs.recorded)
+    for (const auto since : all)
+      found.structs[kind] = since;
+  for (const auto& [key, count] : all_.structs.counts)
+    if (found.states.size() < detail::layout_table::kinds_max)
+      found.states[key.first][key.second] = count;
   auto& census = found.census = {all_.version};
   for (auto next = all_.states.begin();
        next != all_.states.end() && census.kinds.size() < detail::layout_table::kinds_max;) {
@@ -262,6 +271,17 @@ UNDERSTUDY_SEAM mail::read_layouts::reply mailboxes::query(const mail::read_layo
       one.add_host(UINT16_MAX);
   detail::old_replies::add_census_row(found);
   return found;
+}
+
+UNDERSTUDY_SEAM bool mailboxes::apply(const mail::use_structs& c, const applied_at& at) {
+  require_version(7);
+  detail::record_structs(all_, c, at);
+  return true;
+}
+
+UNDERSTUDY_SEAM mail::list_conversions::reply
+mailboxes::query(const mail::list_conversions& q) const {
+  return detail::find_conversions(all_, q);
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::begin& c, const applied_at& at) {
@@ -328,6 +348,7 @@ mailboxes::apply_carrier(const carrier& c, const applied_at& at,
       note_refusal(*excess);
     all_.messages.offer_space(all_.free_bytes(), at);
   }
+  detail::order_conversions(all_, at);
   return reply;
 }
 
@@ -390,7 +411,7 @@ UNDERSTUDY_SEAM mail::erase_many::reply mailboxes::apply(const erase_many& c,
   return detail::apply_erase(all_, c, at);
 }
 
-UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at&) {
+UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at& at) {
   if (all_.slots.hosts().empty())
     throw refusal{detail::caused_by(detail::cause::no_host_knows, errc::rejected,
                                     "no host runs that knows version " + std::to_string(c.version)
@@ -404,6 +425,8 @@ UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const appli
                                           + " of the kinds" + (label.empty() ? "" : ": " + label),
                                       host.version)};
     }
+  if (all_.format >= 7 && c.version > all_.version)
+    all_.slots.change_placement(at); // even an idle host may have to use a new struct
   all_.version = std::max(all_.version, c.version);
   return query(get_usage{});
 }
@@ -597,6 +620,11 @@ UNDERSTUDY_SEAM void mailboxes::measure(usage_meter& to) const noexcept {
     to.add("mailboxes", "key_bytes", keys.bytes, keys.limits.bytes_max);
   }
   to.add("mailboxes", "large_states", all_.large_states);
+  std::uint64_t previous = 0;
+  for (const auto& [kind, all] : all_.structs.recorded)
+    previous += all.empty() ? 0 : all_.structs.count_below(kind, *all.rbegin());
+  if (!all_.structs.recorded.empty())
+    to.add("mailboxes", "previous_states", previous);
   if (all_.format < 5)
     return;
   const auto& pauses = all_.messages.pauses().all();
