@@ -217,7 +217,7 @@ TEST_CASE_FIXTURE(update, "a message with a request that counts ends with the pr
 
 TEST_CASE_FIXTURE(update, "a dead letter of the previous struct never meets a converted state") {
   REQUIRE(bench.send<cart>("ann", pay{0}));
-  const auto id = left().set_aside.at(0).id;
+  const auto id = left().stranded.at(0).id;
   REQUIRE(bench.finish_update());
   REQUIRE(bench.submit(mail::revive{id}));
   CHECK(bench.aside().value().at(0).reason.contains("with the previous struct"));
@@ -227,13 +227,11 @@ TEST_CASE_FIXTURE(update, "a dead letter of the previous struct never meets a co
 TEST_CASE_FIXTURE(update, "the conversion for a request is no effect of that request") {
   REQUIRE(bench.request<cart>("zoe", add{"tea", 1}));
   REQUIRE(bench.submit(mail::pause_names{"cart", "zoe"}));
+  REQUIRE(bench.send<clerk>("c", peek{}, {}, "key"));
   REQUIRE(bench.finish_update());
-  const auto conversion = bench.describe<cart>("zoe").value().messages.at(0).id;
-  REQUIRE(bench.submit(mail::set_aside{conversion}));
-  REQUIRE(bench.submit(mail::erase{conversion}));
+  REQUIRE(bench.describe<cart>("zoe").value().waiting == 2); // the request, and then the conversion
   REQUIRE(bench.submit(mail::resume_names{"cart", "zoe"}));
-  REQUIRE(version_of("zoe") == 1);
-  CHECK(bench.request<clerk>("c", peek{}).error().code == errc::rejected);
+  CHECK(bench.request<clerk>("c", peek{}, "key").error().code == errc::rejected);
   CHECK(version_of("zoe") == 2);
 }
 
@@ -337,6 +335,15 @@ TEST_CASE("a new struct must continue the initial state and the replies") {
   CHECK(bench.host<meter<std::int64_t, 0>>().error().detail.contains("messages and replies"));
 }
 
+TEST_CASE("a new struct is refused if its version is already in use") {
+  const structures::detail::kind_types own{"meter",
+                                           understudy::detail::outline_of_kind<good_meter>};
+  mail::read_layouts::reply got{.recorded = {{"meter", own.types.record_in(2)}}, .census = {2}};
+  CHECK(own.check_structs(got).error().detail.contains("write `since = 3`"));
+  got.structs["meter"] = 2;
+  CHECK(own.check_structs(got));
+}
+
 TEST_CASE("a kind with a behavior that is always on starts again with its new struct") {
   std::vector<int> starts;
   const auto serve = [&](caf::event_based_actor*, const named<good_meter>& me) {
@@ -351,7 +358,9 @@ TEST_CASE("a kind with a behavior that is always on starts again with its new st
   CHECK(bench.request<good_meter>("m", count{}) == 1);
   CHECK(starts.empty());
   REQUIRE(bench.finish_update());
-  CHECK(std::ranges::contains(starts, 0));
+  REQUIRE(bench.advance(1s));
+  CHECK(!starts.empty());
+  CHECK(!std::ranges::contains(starts, 10)); // a conversion alone starts no behavior
   CHECK(bench.request<good_meter>("m", count{}) == 20);
 }
 

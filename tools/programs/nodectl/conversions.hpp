@@ -24,7 +24,8 @@ public:
   void require_no_dead_letter() {
     for (const auto& member : members())
       if (const auto now = read(member); awaits_switch(now))
-        refuse_dead_letters(now, "the version has not changed", "revive or erase it first");
+        refuse_dead_letters(now, "the version has not changed",
+                            "revive it and let it end, or erase it");
   }
 
   /// Returns once nothing needs a previous struct. It waits as long as the states become fewer.
@@ -74,10 +75,10 @@ private:
   }
 
   void refuse_dead_letters(const json_tree& now, const std::string& result, const char* remedy) {
-    for (const auto& one : now["set_aside"].items)
+    for (const auto& one : now["stranded"].items)
       service_.refuse(result + ", because message " + one["id"].text + " of the kind "
                       + one.bytes_in("kind")
-                      + " is set aside after a request of the previous struct: " + remedy
+                      + " was set aside after a request of the previous struct: " + remedy
                       + ", see nodectl aside");
   }
 

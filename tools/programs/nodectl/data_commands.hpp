@@ -335,7 +335,7 @@ private:
     request asked{"GET", "/admin/data/entries/", {{"from", from}}};
     const auto page = service_.ask_mailboxes(std::move(asked).about(actor.bytes_in("name")));
     std::erase_if(actor.items, [](const json_tree& one) {
-      return one.name.starts_with("state") || one.name == "rest";
+      return one.name.starts_with("state") || one.name == "is_previous" || one.name == "rest";
     });
     actor.items.insert(actor.items.end(), page.items.begin(), page.items.end());
   }

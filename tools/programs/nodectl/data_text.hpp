@@ -111,7 +111,7 @@ namespace nodectl {
     host = actor["host"].text == "0" ? "-" : "with the lease " + printable(actor["host"].text);
   auto text
       = "name     " + escaped(actor.bytes_in("name")) + "\nstate    " + value_text(actor, "state");
-  if (!actor["state_version"].text.empty())
+  if (actor["is_previous"].text == "true")
     text += "\nstruct   the previous one, of version " + printable(actor["state_version"].text);
   if (!actor["converted"].name.empty())
     text += "\nbecomes  " + actor["converted"].dump();

@@ -60,7 +60,7 @@ inline bool keep_omitted(json_tree& given, const json_tree& stored) {
     const auto& version = actor["state_version"].text; // the fields are those that the actor has
     if (!version.empty())
       what.query.emplace_back("state_version", version);
-    if (told.digest || has_kept || seen == "0" || !version.empty())
+    if (told.digest || has_kept || seen == "0")
       what.query.emplace_back("if_digest", seen);
     if (auto old = service.ask(std::move(what).about(told.address())); old["is_set"].text == "true")
       return old;

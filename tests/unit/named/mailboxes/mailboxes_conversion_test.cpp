@@ -76,13 +76,24 @@ TEST_CASE("the background converts all states of a kind in batches, and survives
   CHECK(x.boxes.query(mail::read_states{{"carts/0"}}).states.at(0).value().version == 1);
 }
 
-TEST_CASE("a conversion that always fails leaves half of the pauses, and stops the background") {
+TEST_CASE("failed conversions stop the background, and leave half of the pauses") {
   shop x{5'000};
   for (int i = 0; i < 10; ++i)
     x.convert("it threw");
+  CHECK(x.boxes.query(mail::list_conversions{}).paused == 64);
+  CHECK(x.usage().waiting == 64);
+  CHECK(x.usage().set_aside == 0);
+
+  for (int i = 4'000; i < 4'450; ++i)
+    x.run(mail::letter{"cart/" + std::to_string(i), {bytes{"add"}}});
+  x.convert("it threw");
   CHECK(x.boxes.query(mail::list_conversions{}).paused == mail::pauses_max / 2);
-  CHECK(x.usage().waiting + x.usage().set_aside == 4'096);
-  CHECK(x.left() == 5'000);
+  CHECK(x.usage().set_aside == 2);
+
+  x.run(mail::resume_names{"cart", "0"});
+  for (int i = 0; i < 10; ++i)
+    x.convert();
+  CHECK(x.left() == mail::pauses_max / 2 - 1);
 }
 
 TEST_CASE("an earlier state is converted although the cursor has passed its name") {

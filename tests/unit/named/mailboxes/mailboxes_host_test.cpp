@@ -446,4 +446,23 @@ TEST_CASE_FIXTURE(updating, "the kinds keep their own count until the first comm
   CHECK(next_version() == 5);
 }
 
+TEST_CASE_FIXTURE(hosting, "a host gives no certain error for a turn that is older than its slot") {
+  const auto ask = [&](const char* name, std::uint64_t number) {
+    apply(mail::send{{8}, 0, 1h, {{{name, {bytes{"more"}}}, {number}, true}}});
+  };
+  use_version(7);
+  apply(mail::join{{2}, 1h});
+  ask("k/inherited", 1);
+  apply(mail::leave{{2}}); // it has killed the handler at its `stop_limit`
+  start_host();
+  ask("k/new", 2);
+  run();
+  for (const auto* name : {"k/inherited", "k/new"})
+    end(name, {{.state = {{bytes{std::string(100'000, 'x')}}}}, {}, mail::retry_terms::of_run(1)});
+  run();
+  const auto answers = machine.query(mail::read_answers{{8}}).answers;
+  CHECK(answers.at(0).error == errc::outcome_unknown);
+  CHECK(answers.at(1).error == errc::too_large);
+}
+
 } // namespace mailboxes_host_test

@@ -123,7 +123,7 @@ types_of(const std::vector<hosted_kind>& kinds, std::uint32_t version, bool over
   for (const auto& one : kinds) {
     auto& added = all.emplace_back(one.name, *one.types, overrides);
     added.known = version;
-    added.first_initial = added.initial(nullptr, version);
+    added.first_initial = added.all_initials();
   }
   for (const auto& one : all) {
     if (auto good = one.check_previous(); !good)

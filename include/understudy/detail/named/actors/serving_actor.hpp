@@ -15,6 +15,7 @@
 #include <understudy/detail/named/actors/serving_state.hpp>
 #include <understudy/named/hosted_kind.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <exception>
@@ -62,11 +63,15 @@ public:
         state_->conclude(); // `me.now()` in a callback of CAF counts no failure
       return why;
     });
+    const bool is_always_on
+        = std::ranges::contains(kind_->options.always_on, mail::name_in(link->name));
     while (kind_->previous && version_ < kind_->types->struct_since)
       kind_ = {kind_, kind_->previous.get()};
+    const bool only_converts
+        = !is_always_on && stored_ && stored_->version < kind_->types->struct_since;
     state_ = std::make_shared<serving_state>(*kind_, *this, link, version_,
                                              std::exchange(stored_, std::nullopt));
-    const bool serves = kind_->long_form && state_->conversion_error.empty();
+    const bool serves = kind_->long_form && !only_converts && state_->conversion_error.empty();
     auto handlers = serves ? kind_->long_form->make(*state_)
                            : caf::behavior{[](actor_task& task) { task.run(); }};
     link->clock.leave(clock().now());

@@ -278,7 +278,7 @@ private:
   const kind_table& table_;
   const wire::detail::any_value value_;
   const understudy::detail::entry_fields fields_{value_.view()};
-  std::shared_ptr<const entry_store> entries_; ///< null unless the struct or the state has entries
+  std::shared_ptr<const entry_store> entries_; ///< null without an `entry_map` or a conversion
   std::uint32_t version_;
   open_run run_;
   std::optional<mail::timed_work> next_; ///< of the run

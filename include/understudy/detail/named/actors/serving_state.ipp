@@ -32,7 +32,7 @@ UNDERSTUDY_SEAM serving_state::serving_state(const hosted_kind& kind, caf::event
       value_{*table_.types->state}, version_{in_use} {
   for (std::size_t tag = 0; tag < table_.types->messages.size(); ++tag)
     link->note_handler(tag, table_.handlers[tag].blocks, table_.handlers[tag].may_wait);
-  if (!fields_.empty() || link->first_entries.size() > 0)
+  if (!fields_.empty() || (stored && stored->version < table_.types->struct_since))
     entries_ = std::make_shared<const entry_store>(std::move(link->first_entries));
   start(stored);
 }
@@ -504,7 +504,7 @@ UNDERSTUDY_SEAM void serving_state::begin(const mail::timed_work& what, instant 
   link->acts_outside.store(false, std::memory_order_relaxed);
   link->message = what.id.value;
   link->is_trial.store(what.is_suspect, std::memory_order_relaxed);
-  if (what.body.empty() || stored_.version < table_.types->struct_since)
+  if ((what.body.empty() && what.format >= 7) || stored_.version < table_.types->struct_since)
     return report_conversion();
   deliver(what.body);
 }

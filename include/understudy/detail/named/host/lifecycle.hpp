@@ -55,6 +55,8 @@ public:
     const auto* work = one->current ? &one->current->work : nullptr;
     if (work && (work->is_replaced || (work->is_stateless && one->has_state)))
       one->actor = nullptr; // an operator has set or erased its state
+    if (!work && one->is_always_on && has_old_struct(*one))
+      one->actor = nullptr;
     if (work && !one->is_barred())
       names_.move(one, one->queue(), now);
     else if (one->is_barred() || (has_stopped && !one->is_always_on))
@@ -240,7 +242,7 @@ public:
           interrupt(one, now);
         else if (!one->is(in_actor | with_result))
           proceed(one, now);
-      } else if (in == resting && one->actor_struct != policy_of(*one).struct_in(in_.version)) {
+      } else if (in == resting && has_old_struct(*one)) {
         interrupt(one, now);
       }
     }
@@ -310,6 +312,10 @@ private:
   static constexpr interval slow_handler = std::chrono::seconds{1};
   /// Minimum time between two such warnings for one lane.
   static constexpr interval warning_pause = std::chrono::minutes{1};
+
+  [[nodiscard]] bool has_old_struct(const active_name& one) const {
+    return one.actor && one.actor_struct != policy_of(one).struct_in(in_.version);
+  }
 
   /// Stops the actor of an idle name, or removes a name without an actor.
   void retire(name_place one, instant now) {

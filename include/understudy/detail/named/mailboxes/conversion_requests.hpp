@@ -45,9 +45,10 @@ struct list_conversions {
     std::uint64_t paused = 0; ///< those of the states whose name has a pause of its own
     /// The messages that have made a request with an earlier struct, and so must end with it.
     std::uint64_t running = 0;
-    std::vector<message> set_aside = {}; ///< up to `batch_max` more of such messages
+    /// Up to `batch_max` more of such messages. They are set aside, or were revived behind others.
+    std::vector<message> stranded = {};
     template <class Archive> void serialize(Archive& archive) {
-      archive(structs, version, states, paused, running, set_aside);
+      archive(structs, version, states, paused, running, stranded);
     }
   };
   std::vector<new_struct> structs = {};

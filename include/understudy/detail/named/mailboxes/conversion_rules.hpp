@@ -9,7 +9,8 @@
 /// conversion has the lanes, the limits and the trials of any handler.
 ///
 /// Invariant: each earlier state has such a message, or follows the cursor of its kind, unless an
-/// operator has erased that message.
+/// operator has erased that message, or failures have stopped the cursors. A new host and the end
+/// of a pause therefore start them again.
 
 #include <understudy/core/refusal.hpp>
 #include <understudy/detail/named/mailboxes/conversion_requests.hpp>
@@ -32,7 +33,10 @@ namespace understudy::structures::detail {
 inline constexpr std::size_t conversions_max = 4'096;     ///< that a cursor leaves unfinished
 inline constexpr std::size_t conversion_scan_max = 8'192; ///< states that one command looks at
 
-/// Moves the cursors. Failed conversions stay unfinished, so a wrong `from` soon stops them.
+inline constexpr std::size_t background_pauses_max
+    = 64; ///< beyond them, a failure stops the cursors
+
+/// Moves the cursors.
 inline void order_conversions(mail_store& in, const applied_at& at) {
   auto& cursors = in.structs.cursors;
   for (auto left = conversion_scan_max;
@@ -48,19 +52,23 @@ inline void order_conversions(mail_store& in, const applied_at& at) {
   }
 }
 
-/// Each new host repeats the command, and so restores the invariant after an operator's erasure.
+/// A cursor that still runs keeps its place.
+inline void start_cursors(mail_store& in, const applied_at& at) {
+  for (const auto& [kind, all] : in.structs.recorded)
+    if (!all.empty() && in.structs.count_below(kind, *all.rbegin()) > 0)
+      in.structs.cursors.try_emplace(kind, kind + '/');
+  order_conversions(in, at);
+}
+
 inline void record_structs(mail_store& in, const mail::use_structs& c, const applied_at& at) {
   refuse_if(
       check_range("the number of structs", c.structs.size(), 0, 10 * layout_table::kinds_max));
   for (const auto& one : c.structs)
     refuse_if(check_range("the version of a struct", one.since, 2, in.version));
-  for (const auto& [kind, since] : c.structs) {
+  for (const auto& [kind, since] : c.structs)
     if (in.structs.recorded[kind].insert(since).second)
       in.structs.cursors.erase(kind);
-    if (in.structs.count_below(kind, since) > 0)
-      in.structs.cursors.try_emplace(kind, kind + '/');
-  }
-  order_conversions(in, at);
+  start_cursors(in, at);
 }
 
 [[nodiscard]] inline expected<void> store_converted(mail_store& in, const mail::timed_result& r,
@@ -85,25 +93,33 @@ inline void record_structs(mail_store& in, const mail::use_structs& c, const app
 }
 
 /// `reply` has the reason for a failure, which pauses the name. The message stays, so the end of
-/// that pause repeats the conversion. Half of the pauses are left to the operator.
+/// that pause repeats the conversion. The background leaves most pauses to the names that
+/// get messages, and those leave half of them to the operator.
 inline mail::verdict apply_conversion(mail_store& in, const mail::timed_result& r,
                                       const applied_at& at) {
   const auto turn = r.of.turn;
-  if (const auto stored = store_converted(in, r, at); !stored) {
+  const bool only_converts = in.messages.first().at(turn).what.only_converts();
+  const auto pauses = in.messages.pauses().all().size();
+  const auto stored = store_converted(in, r, at);
+  if (!stored && only_converts && pauses >= background_pauses_max) {
+    in.structs.cursors.clear();
+  } else if (!stored) {
     const auto why = "its state cannot be converted: " + in.cut_reason(stored.error().detail);
     in.note_void(turn, why, at);
-    if (in.messages.pauses().all().size() >= mail::pauses_max / 2)
+    if (pauses >= mail::pauses_max / 2)
       return in.set_aside(turn, why, at);
     in.pause({r.of.name}, why, at);
+    in.messages.renew_turn(turn, at);
+    return mail::verdict::repeated;
   } else if (in.structs.is_previous(r.of.name, in.states.find_value(r.of.name))) {
     in.messages.repeat(turn, true, std::chrono::seconds{1}, at); // the host ran an earlier struct
     return mail::verdict::repeated;
-  } else if (in.messages.first().at(turn).what.only_converts()) {
-    in.conclude(in.messages.consume(turn, at), {}, request_effect::none, at);
-    return mail::verdict::done;
+  } else if (!only_converts) {
+    in.messages.renew_turn(turn, at);
+    return mail::verdict::repeated;
   }
-  in.messages.renew_turn(turn, at);
-  return mail::verdict::repeated;
+  in.conclude(in.messages.consume(turn, at), {}, request_effect::none, at);
+  return mail::verdict::done;
 }
 
 [[nodiscard]] inline mail::list_conversions::reply
@@ -132,10 +148,11 @@ find_conversions(const mail_store& in, const mail::list_conversions& q) {
     if (!seen.insert(id).second || !is_earlier(step.asker, 1)
         || !is_earlier(step.asker, in.handler_version(id)))
       continue;
-    if (!in.messages.aside().contains(id))
+    if (const auto* first = in.messages.first().find_value(in.messages.mailbox_of(step.asker).turn);
+        first && first->id == id)
       ++found.running;
-    else if (found.set_aside.size() < mail::batch_max)
-      found.set_aside.push_back({id, struct_table::kind_of(step.asker)});
+    else if (found.stranded.size() < mail::batch_max)
+      found.stranded.push_back({id, struct_table::kind_of(step.asker)});
   }
   return found;
 }

@@ -58,9 +58,17 @@ struct kind_types {
   /// The record of the initial state is a row beside that of the kind.
   [[nodiscard]] std::string initial_row() const { return name + '/'; }
 
+  /// Returns the initial states of all structs, or no bytes if that of the newest one fails.
+  [[nodiscard]] bytes all_initials() const {
+    std::string all{initial(nullptr, known).text()};
+    for (const auto* own = outline; own->previous && !all.empty(); own = own->previous)
+      all += initial(nullptr, own->struct_since - 1).text();
+    return bytes{std::move(all)};
+  }
+
   /// Returns false for an initial state that comes from a clock, or is random.
   [[nodiscard]] bool has_fixed_initial() const {
-    return !first_initial.empty() && initial(nullptr, known) == first_initial;
+    return !first_initial.empty() && all_initials() == first_initial;
   }
 
   [[nodiscard]] understudy::detail::recorded_layout initial_in(std::uint32_t version) const {
@@ -164,10 +172,19 @@ struct kind_types {
                            + " has replaced its struct. If you have deleted the earlier one, write "
                              "`using previous = understudy::retired<\""
                            + name + "\">;`");
-    if (const auto found = got.recorded.find(name);
-        found != got.recorded.end() && !layout_table::is_provisional(found->second)
-        && found->second.version < since && states_below(since, got) > 0 && !types.overrides)
+    const auto record = got.recorded.find(name);
+    if (record == got.recorded.end() || layout_table::is_provisional(record->second))
+      return {};
+    if (record->second.version < since && states_below(since, got) > 0 && !types.overrides)
       return refusal(since, keep);
+    // A host declares its layouts only after its structs.
+    const auto newest = got.structs.contains(name) ? got.structs.at(name) : 0;
+    if (const auto& used_struct = outline->in(record->second.version);
+        used_struct.previous && used_struct.struct_since > newest)
+      return fail(errc::version_unsupported,
+                  "kind " + name + ": version " + std::to_string(record->second.version)
+                      + " is already in use with the previous struct: write `since = "
+                      + std::to_string(record->second.version + 1) + "` in the new one");
     return {};
   }
 

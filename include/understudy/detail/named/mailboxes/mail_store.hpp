@@ -218,8 +218,12 @@ template <class = void> struct lazy_mail_store {
                         const applied_at& at) {
     if (!structs.is_previous(name, state))
       return;
-    const auto* first = messages.first().find_value(messages.mailbox_of(name).turn);
-    if (!first || !first->what.only_converts())
+    bool is_ordered = false;
+    messages.visit_mailbox(name, [&](const mail::stored_message& one) {
+      is_ordered = one.what.only_converts();
+      return !is_ordered;
+    });
+    if (!is_ordered)
       messages.add({{name}}, at);
   }
 

@@ -38,16 +38,17 @@ using understudy::detail::map_entry;
   return data;
 }
 
-/// Returns the field `state`, or `state_bytes` if the kind is null or cannot read it. The state
-/// of an earlier struct also gets the field `state_version`.
+/// Returns the field `state`, or `state_bytes` if the kind is null or cannot read it. A kind with
+/// several structs also gets the fields `state_version` and `is_previous`.
 [[nodiscard]] inline std::string state_json(const catalog::kind* kind, const bytes& data,
                                             std::uint32_t version,
                                             std::span<const map_entry> page = {}) {
   if (const auto* own = kind ? &kind->in(version) : nullptr;
       own && own->types->struct_since <= version)
     if (auto field = json_field("state", *own->state, with_entries(*own, data, page).view()))
-      return std::move(*field)
-             + (own == kind ? "" : ",\"state_version\":" + std::to_string(version));
+      return !kind->previous ? std::move(*field)
+                             : *field + ",\"state_version\":" + std::to_string(version)
+                                   + ",\"is_previous\":" + (own == kind ? "false" : "true");
   return bytes_field("state_bytes", to_base64(data.text()));
 }
 

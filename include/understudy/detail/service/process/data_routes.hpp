@@ -210,12 +210,13 @@ private:
     ask_mailboxes("list_conversions", {}, asked, reply, "\"structs\":[" + structs + ']');
   }
 
-  /// With several `mailboxes`, it returns the lowest version.
-  [[nodiscard]] std::uint32_t kinds_version() const {
-    std::uint64_t lowest = UINT32_MAX;
+  /// `member` is empty for the only `mailboxes`.
+  [[nodiscard]] std::uint32_t kinds_version(const std::string& member) const {
     for (const auto& one : admin_.status().measures.usage)
-      lowest = one.resource == "kinds_version" ? std::min(lowest, one.used) : lowest;
-    return static_cast<std::uint32_t>(lowest);
+      if (one.resource == "kinds_version"
+          && (member.empty() || one.member.substr(one.member.rfind(':') + 1) == member))
+        return static_cast<std::uint32_t>(one.used);
+    return UINT32_MAX;
   }
 
   void show_actor(const http_request& asked, const http_reply& reply) {
@@ -245,7 +246,8 @@ private:
     if (digest)
       fields.emplace_back("if_digest", *digest);
     const auto given = asked.parameter("state_version");
-    const auto version = given ? parse_number<std::uint32_t>(*given) : kinds_version();
+    const auto version = given ? parse_number<std::uint32_t>(*given)
+                               : kinds_version(asked.parameter("member").value_or(""));
     if (!version)
       return reply(error_answer("invalid_option", "state_version must be a version of the kinds"));
     const auto state = read_state(all_, rest_of(asked), asked.body, digest == "0", *version);

@@ -505,7 +505,10 @@ UNDERSTUDY_SEAM bool mailboxes::apply(const pause_names& c, const applied_at& at
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const resume_names& c, const applied_at& at) {
   require_version(5);
-  return detail::apply_resume(all_, c, at);
+  const bool has_ended = detail::apply_resume(all_, c, at);
+  if (has_ended)
+    detail::start_cursors(all_, at);
+  return has_ended;
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const set_aside& c, const applied_at& at) {
