@@ -121,6 +121,43 @@ struct agent {
   std::string notes;
 };
 
+/// Changes its entries around a wait, and on a thread of the pool.
+struct usher {
+  static constexpr std::string_view kind_name = "usher";
+  struct await {
+    int seat = 0;
+    bool refuses = false;
+  };
+  struct block : await {
+    template <class Archive> void serialize(Archive& archive) { archive(seat, refuses); }
+  };
+  struct tip {};
+  using messages = commands<await, block, tip>;
+  using blocking = commands<block>;
+
+  struct guest {
+    int visits = 0;
+    int tips = 0;
+    using added = added_fields<2, must_wait, &guest::tips>;
+  };
+
+  task<> handle(await what, const named<usher>& me) {
+    auto& own = guests[what.seat];
+    co_await me.async_query<event>("gig", event::owner{});
+    ++own.visits;
+    if (what.refuses)
+      refuse("the hall is closed");
+  }
+  void handle(block what) {
+    ++guests[what.seat].visits;
+    if (what.refuses)
+      refuse("the hall is closed");
+  }
+  void handle(tip) { ++guests[1].tips; }
+
+  entry_map<int, guest> guests;
+};
+
 struct seat {
   int price = 0;
   std::unordered_set<int> tags = {};
@@ -297,6 +334,23 @@ TEST_CASE("an added field of an entry keeps its initial value until the switch")
   const auto state = bench.state<noted_hall>("a").value();
   CHECK(state.seats.at(1).note == 0);
   CHECK(state.seats.at(2).note == 1);
+}
+
+TEST_CASE("tasks and blocking handlers change entries, and a needed field waits for the switch") {
+  actor_bench bench;
+  REQUIRE(bench.begin_update());
+  REQUIRE(bench.host<event, usher>({.service_version = 2}));
+  for (const bool refuses : {false, true, false}) {
+    CHECK(bench.request<usher>("a", usher::await{1, refuses}).has_value() != refuses);
+    CHECK(bench.request<usher>("a", usher::block{{1, refuses}}).has_value() != refuses);
+  }
+  REQUIRE(bench.send<usher>("a", usher::tip{}));
+  CHECK(bench.describe<usher>("a").value().waiting == 1);
+  REQUIRE(bench.finish_update());
+  REQUIRE(bench.advance(5s));
+  const auto own = bench.state<usher>("a").value().guests.at(1);
+  CHECK(own.visits == 4);
+  CHECK(own.tips == 1);
 }
 
 TEST_CASE_FIXTURE(small_cluster<mailboxes>,

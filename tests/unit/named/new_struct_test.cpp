@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Tests kinds whose next version is a new struct.
+#include <understudy/detail/named/mailboxes/struct_checks.hpp>
 #include <understudy/named.hpp>
 #include <understudy/named/bench.hpp>
 
@@ -339,9 +340,9 @@ TEST_CASE("a new struct is refused if its version is already in use") {
   const structures::detail::kind_types own{"meter",
                                            understudy::detail::outline_of_kind<good_meter>};
   mail::read_layouts::reply got{.recorded = {{"meter", own.types.record_in(2)}}, .census = {2}};
-  CHECK(own.check_structs(got).error().detail.contains("write `since = 3`"));
+  CHECK(check_structs(own, got).error().detail.contains("write `since = 3`"));
   got.structs["meter"] = 2;
-  CHECK(own.check_structs(got));
+  CHECK(check_structs(own, got));
 }
 
 TEST_CASE("a kind with a behavior that is always on starts again with its new struct") {

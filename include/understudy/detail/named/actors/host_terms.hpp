@@ -6,6 +6,7 @@
 
 #include <understudy/detail/base/core/errors/caller_texts.hpp>
 #include <understudy/detail/named/host/host_driver.hpp>
+#include <understudy/detail/named/mailboxes/struct_checks.hpp>
 #include <understudy/named/named_host.hpp>
 #include <understudy/structures/checks.hpp>
 
@@ -126,7 +127,7 @@ types_of(const std::vector<hosted_kind>& kinds, std::uint32_t version, bool over
     added.first_initial = added.all_initials();
   }
   for (const auto& one : all) {
-    if (auto good = one.check_previous(); !good)
+    if (auto good = check_previous(one); !good)
       return tl::unexpected{std::move(good.error())};
     for (const auto* own = one.outline; own; own = own->previous) {
       const auto types = own == one.outline ? one.types : kind_types{{}, *own, overrides}.types;

@@ -328,7 +328,7 @@ inline void check_types(const std::shared_ptr<const host_plan>& plan, interval d
         }
         for (const auto& one : plan->terms.types)
           if (const auto good
-              = one.check_structs(got->value)
+              = check_structs(one, got->value)
                     .and_then([&] { return one.check_initial(got->value.recorded); })
                     .and_then([&] {
                       return one.check_rules(plan->terms.has_one_version ? got->value.census.version

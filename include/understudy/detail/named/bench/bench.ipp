@@ -62,7 +62,7 @@ public:
     const auto usage = ask_boxes(mail::get_usage{});
     const auto stored = ask_boxes(mail::read_layouts{}).value_or(mail::read_layouts::reply{});
     for (const auto& one : *types) {
-      if (auto good = one.check_structs(stored); !good)
+      if (auto good = check_structs(one, stored); !good)
         return good;
       if (auto good
           = one.check_rules(usage && terms->has_one_version ? usage->version : UINT32_MAX);

@@ -73,8 +73,8 @@ struct failure_policy {
   bool retries_errors = false;
   bool runs_ahead = false;
   mail::name_limits limits = {};
-  std::vector<std::uint32_t> structs
-      = {};                        ///< the versions of those that replace another, ascending
+  /// The versions of the structs that replace another, ascending.
+  std::vector<std::uint32_t> structs = {};
   std::uint32_t oldest_struct = 0; ///< that is not retired
 
   /// Returns the item of `structs` that applies to a version, or 0 for the first struct.

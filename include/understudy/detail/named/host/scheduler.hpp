@@ -184,18 +184,13 @@ private:
       return true;
     }
     const auto& work = one->current->work;
+    mail::timed_result end{{work.of, mail::ending::too_large,
+                            bytes{"it has made a request with the previous struct, which its name "
+                                  "no longer has: complete its work by hand, and erase it"}}};
+    if (work.version == 0) // the state is newer than the version that this host has seen
+      end = {{work.of, mail::ending::crashed}, {}, mail::retry_terms::cut_short()};
     one->attempt.began = now;
-    life_.conclude(one,
-                   work.version == 0
-                       ? mail::timed_result{{work.of, mail::ending::crashed},
-                                            {},
-                                            mail::retry_terms::cut_short()}
-                       : mail::timed_result{{work.of, mail::ending::too_large,
-                                             bytes{"it has made a request with the previous struct "
-                                                   "of its kind, which "
-                                                   "the name no longer has: complete its work by "
-                                                   "hand, and erase it"}}},
-                   now);
+    life_.conclude(one, std::move(end), now);
     return false;
   }
 

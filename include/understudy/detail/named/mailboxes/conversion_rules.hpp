@@ -32,9 +32,7 @@ namespace understudy::structures::detail {
 // Stored commands depend on these constants, so they never change.
 inline constexpr std::size_t conversions_max = 4'096;     ///< that a cursor leaves unfinished
 inline constexpr std::size_t conversion_scan_max = 8'192; ///< states that one command looks at
-
-inline constexpr std::size_t background_pauses_max
-    = 64; ///< beyond them, a failure stops the cursors
+inline constexpr std::size_t background_pauses_max = 64;  ///< a further failure stops the cursors
 
 /// Moves the cursors.
 inline void order_conversions(mail_store& in, const applied_at& at) {
@@ -93,8 +91,8 @@ inline void record_structs(mail_store& in, const mail::use_structs& c, const app
 }
 
 /// `reply` has the reason for a failure, which pauses the name. The message stays, so the end of
-/// that pause repeats the conversion. The background leaves most pauses to the names that
-/// get messages, and those leave half of them to the operator.
+/// that pause repeats the conversion. The background leaves most pauses to the names that get
+/// messages, and those leave half of them to the operator.
 inline mail::verdict apply_conversion(mail_store& in, const mail::timed_result& r,
                                       const applied_at& at) {
   const auto turn = r.of.turn;

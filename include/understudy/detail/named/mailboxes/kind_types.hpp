@@ -61,8 +61,8 @@ struct kind_types {
   /// Returns the initial states of all structs, or no bytes if that of the newest one fails.
   [[nodiscard]] bytes all_initials() const {
     std::string all{initial(nullptr, known).text()};
-    for (const auto* own = outline; own->previous && !all.empty(); own = own->previous)
-      all += initial(nullptr, own->struct_since - 1).text();
+    for (const auto* one = outline; one->previous && !all.empty(); one = one->previous)
+      all += initial(nullptr, one->struct_since - 1).text();
     return bytes{std::move(all)};
   }
 
@@ -112,89 +112,6 @@ struct kind_types {
             + ", understudy::may_drop`. To let such a message wait "
               "for the switch, begin it with `"
             + version + ", understudy::must_wait`");
-  }
-
-  /// Fails unless each struct continues the messages and the initial state of its previous one.
-  [[nodiscard]] expected<void> check_previous() const {
-    if (!outline->previous)
-      return {};
-    const kind_types old{name, *outline->previous};
-    auto alone = *outline;
-    alone.previous = nullptr;
-    auto continued = kind_types{name, alone}.types;
-    continued.ignores_state = true;
-    if (const auto good = continued.check(old.types.record_in(outline->struct_since - 1)); !good)
-      return fail(good.error().code, "kind " + name
-                                         + ": the new struct must keep the messages and replies of "
-                                           "`previous`, but "
-                                         + good.error().detail);
-    if (const auto first = initial(nullptr, known);
-        first == initial(nullptr, known) && first != converted_initial())
-      return fail(errc::version_unsupported,
-                  "kind " + name
-                      + ": `from` must turn the initial state of `previous` into the new initial "
-                        "state, because an actor that has kept its initial values has stored "
-                        "nothing");
-    return old.check_previous();
-  }
-
-  /// Returns no bytes if the conversion fails.
-  [[nodiscard]] bytes converted_initial() const try {
-    const wire::detail::any_value value{*outline->state};
-    outline->convert(wire::detail::any_value{*outline->previous->state}.get(), value.get());
-    return wire::detail::encode_layers(value.view(),
-                                       {.used = known, .order = wire::item_order::sorted});
-  } catch (...) {
-    return {};
-  }
-
-  /// Fails if the data needs a struct that this build does not have, or does not name.
-  [[nodiscard]] expected<void> check_structs(const mail::read_layouts::reply& got) const {
-    const auto refusal = [&](std::uint32_t version, const std::string& remedy) {
-      return fail(errc::version_unsupported,
-                  "kind " + name + ": " + std::to_string(states_below(version, got))
-                      + " names have the struct before version " + std::to_string(version)
-                      + ", which this build does not have. " + remedy);
-    };
-    const std::string keep = "Keep it as `previous` until nodectl finish-update has converted them";
-    const auto oldest = outline->in(0).struct_since;
-    const auto used = got.census.version;
-    if (states_below(oldest, got) > 0 || (since <= used && used < oldest))
-      return refusal(oldest, keep);
-    if (const auto found = got.structs.find(name); found != got.structs.end()
-                                                   && outline->struct_since < found->second
-                                                   && found->second <= known)
-      return states_below(found->second, got) > 0
-                 ? refusal(found->second, keep)
-                 : fail(
-                       errc::version_unsupported,
-                       "kind " + name + ": version " + std::to_string(found->second)
-                           + " has replaced its struct. If you have deleted the earlier one, write "
-                             "`using previous = understudy::retired<\""
-                           + name + "\">;`");
-    const auto record = got.recorded.find(name);
-    if (record == got.recorded.end() || layout_table::is_provisional(record->second))
-      return {};
-    if (record->second.version < since && states_below(since, got) > 0 && !types.overrides)
-      return refusal(since, keep);
-    // A host declares its layouts only after its structs.
-    const auto newest = got.structs.contains(name) ? got.structs.at(name) : 0;
-    if (const auto& used_struct = outline->in(record->second.version);
-        used_struct.previous && used_struct.struct_since > newest)
-      return fail(errc::version_unsupported,
-                  "kind " + name + ": version " + std::to_string(record->second.version)
-                      + " is already in use with the previous struct: write `since = "
-                      + std::to_string(record->second.version + 1) + "` in the new one");
-    return {};
-  }
-
-  [[nodiscard]] std::uint64_t states_below(std::uint32_t version,
-                                           const mail::read_layouts::reply& got) const {
-    std::uint64_t sum = 0;
-    if (const auto found = got.states.find(name); found != got.states.end())
-      for (const auto& [stored, count] : found->second)
-        sum += stored < version ? count : 0;
-    return sum;
   }
 
   /// Works like `build_types::check_new_fields`. A sender's record counts as none.

@@ -8,6 +8,7 @@
 #include <understudy/detail/base/machine/state_check.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/named/mailboxes/kind_types.hpp>
+#include <understudy/detail/named/mailboxes/struct_checks.hpp>
 #include <understudy/structures/mailboxes.hpp>
 
 #include <algorithm>
@@ -42,7 +43,7 @@ check_of_kinds(std::vector<kind_types> kinds, std::uint16_t member, bool names_s
     if (!got)
       return {};
     for (const auto& one : kinds)
-      if (auto good = one.check_structs(*got).and_then([&] { return one.check_stored(*got); });
+      if (auto good = check_structs(one, *got).and_then([&] { return one.check_stored(*got); });
           !good)
         return good;
     return names_service ? check_same_service(kinds, *got) : expected<void>{};

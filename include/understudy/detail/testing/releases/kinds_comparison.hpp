@@ -5,6 +5,7 @@
 /// Compares the kinds of a build, and the positions of its fields, with their lines in the files of
 /// all releases.
 
+#include <understudy/detail/named/mailboxes/struct_checks.hpp>
 #include <understudy/detail/testing/releases/kind_lines.hpp>
 #include <understudy/detail/testing/releases/release_file.hpp>
 
@@ -40,7 +41,7 @@ public:
           all += recorded.path + ": the file lacks `" + own.key + " = " + own.value
                  + "`. A new kind or message needs `since`, and a new version\n";
     for (const auto& one : build_.types)
-      if (const auto good = one.check_previous(); !good)
+      if (const auto good = check_previous(one); !good)
         all += good.error().detail + "\n";
     return all;
   }
