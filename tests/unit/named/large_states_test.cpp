@@ -128,8 +128,9 @@ struct usher {
     int seat = 0;
     bool refuses = false;
   };
-  struct block : await {
-    template <class Archive> void serialize(Archive& archive) { archive(seat, refuses); }
+  struct block {
+    int seat = 0;
+    bool refuses = false;
   };
   struct tip {};
   using messages = commands<await, block, tip>;
@@ -342,7 +343,7 @@ TEST_CASE("tasks and blocking handlers change entries, and a needed field waits 
   REQUIRE(bench.host<event, usher>({.service_version = 2}));
   for (const bool refuses : {false, true, false}) {
     CHECK(bench.request<usher>("a", usher::await{1, refuses}).has_value() != refuses);
-    CHECK(bench.request<usher>("a", usher::block{{1, refuses}}).has_value() != refuses);
+    CHECK(bench.request<usher>("a", usher::block{1, refuses}).has_value() != refuses);
   }
   REQUIRE(bench.send<usher>("a", usher::tip{}));
   CHECK(bench.describe<usher>("a").value().waiting == 1);

@@ -107,7 +107,8 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
         return fail(errc::invalid_option,
                     "kind " + one.name
                         + ": pass the result of `kind` for its `previous` after its options");
-      if ((policy.oldest_struct = own->types->struct_since) > 0)
+      policy.oldest_struct = own->types->struct_since;
+      if (policy.oldest_struct > 0)
         policy.structs.insert(policy.structs.begin(), policy.oldest_struct);
     }
     for (const auto& name : one.options.always_on)
