@@ -7,6 +7,7 @@
 #include <understudy/client.hpp>
 #include <understudy/core/cow_map.hpp>
 #include <understudy/core/cow_set.hpp>
+#include <understudy/core/entry_map.hpp>
 #include <understudy/core/random.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/node.hpp>

@@ -72,7 +72,7 @@ public:
           in_.calls.lose();
           return {};
         }
-        own = {got.slots[i].token, got.newest_turn};
+        own = {got.slots[i].token, got.released_through};
         gained[i] = own.token.value != 0;
       }
       if (std::exchange(own.is_surplus, got.slots[i].is_surplus) != own.is_surplus)

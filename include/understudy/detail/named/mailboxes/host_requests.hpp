@@ -123,14 +123,14 @@ struct take_guarded : take_full {
     std::map<turn_number, std::vector<full_work>> followers = {}; ///< only of `first`
 
     std::map<turn_number, std::uint32_t> versions = {}; ///< of the work with a request that counts
-    turn_number newest_turn = {}; ///< of all slots, if the placement has changed
+    turn_number released_through = {}; ///< as in `mail_store`, if the placement has changed
 
     template <class Archive> void serialize(Archive& archive) {
       archive(static_cast<take_full::reply&>(*this), doubted, pauses, reloads, lone_trials,
               replaced, replaced_through, state_bytes_max, has_ended);
       if (!detail::old_replies::serialize_work(archive, *this))
         understudy::detail::added_in_protocol<13>(archive, callers, followers);
-      understudy::detail::added_in_protocol<13>(archive, versions, newest_turn);
+      understudy::detail::added_in_protocol<13>(archive, versions, released_through);
     }
   };
   std::uint64_t replaced_through = UINT64_MAX; ///< a new host skips all earlier replacements

@@ -119,6 +119,7 @@ inline void remove_host(mail_store& in, holder_id host, mail::turn_number suspec
                         const applied_at& at, std::uint64_t spared_placement = 0) {
   in.slots.suspect(host, spared_placement, suspect_through);
   in.slots.remove(host, at);
+  in.note_release();
   in.takeovers.forget(host);
   in.claims.erase(host);
   in.layouts.forget(host);
@@ -134,6 +135,7 @@ inline void outdate_hosts(mail_store& in, const applied_at& at) {
   for (const auto id : ended)
     remove_host(in, id, {}, at);
   in.slots.replace_tokens(at);
+  in.note_release();
 }
 
 /// Pauses the names on trial whose trials a death has ended, and sets the other trials aside.

@@ -80,6 +80,9 @@ template <class = void> struct lazy_mail_store {
   cow_map<mail::address, entry_store> entries; ///< from version 7 on. Each name has a state too
   std::uint64_t entry_bytes = 0;               ///< derived from `entries`
   struct_table structs;                        ///< only its counts exist before version 7
+  /// The newest turn when a host last gave up a slot, from version 7 on. That host may have killed
+  /// a handler.
+  mail::turn_number released_through = {};
 
   std::uint64_t large_states = 0; ///< that are near their limit. Derived from `states`
   /// See `mail::list_void_results`. No snapshot has them, so no command may depend on them.
@@ -99,6 +102,11 @@ template <class = void> struct lazy_mail_store {
 
   [[nodiscard]] mail::outcome outcome_of(const failure& why) const {
     return mail::outcome::of(why, format);
+  }
+
+  void note_release() {
+    if (format >= 7)
+      released_through = messages.newest_turn();
   }
 
   /// Returns true until the first host joins. Its version is then in use.
@@ -441,7 +449,7 @@ template <class = void> struct lazy_mail_store {
       archive(journal);
     }
     if (marked & mark_of(7)) {
-      archive(version_of_old_requests, entries, structs);
+      archive(version_of_old_requests, entries, structs, released_through);
       messages.serialize_dates(archive);
     } else if constexpr (Archive::is_loading::value) {
       version_of_old_requests = version;

@@ -43,7 +43,7 @@ private:
       return;
     found_.slots = in_.slots.shares_of(host_);
     found_.seen = {in_.slots.placement()};
-    found_.newest_turn = in_.messages.newest_turn();
+    found_.released_through = in_.released_through;
     for (const auto& one : in_.takeovers.contests()) {
       found_.contested.push_back(one.first);
       if (in_.takeovers.is_doubted(one.first)) // a doubt ends no later than its contests

@@ -175,6 +175,7 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::leave& c, const appli
 }
 
 UNDERSTUDY_SEAM bool mailboxes::apply(const mail::hand_over& c, const applied_at& at) {
+  all_.note_release();
   return all_.slots.take_back(c, at);
 }
 
