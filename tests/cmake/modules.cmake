@@ -9,12 +9,18 @@ target_compile_options(test_long_runs PRIVATE ${understudy_optimization})
 understudy_module(unit/testing understudy_compiled_testing ${long_runs})
 add_dependencies(module_testing test_long_runs)
 
+# CI leaves out the random runs of the structures, so it must not compile them.
+understudy_glob(structure_runs . unit/structures/*_runs_test.cpp)
+understudy_tests(test_structure_runs understudy_compiled_testing ${structure_runs})
+understudy_module(unit/structures understudy_compiled_testing ${structure_runs})
+add_dependencies(module_structures test_structure_runs)
+
 understudy_glob(folders . RECURSE unit/*_test.cpp)
 list(TRANSFORM folders REPLACE "/[^/]*$" "")
 list(REMOVE_DUPLICATES folders)
 list(REMOVE_ITEM folders ${understudy_caf_modules})
 foreach(folder IN LISTS folders)
-  if(folder MATCHES "/(structures|mailboxes)$") # their random runs need the simulator
+  if(folder MATCHES "/mailboxes$") # its random runs need the simulator
     understudy_module(${folder} understudy_compiled_testing)
   elseif(folder MATCHES "/engine/|/(protocol|recovery|replica|status|storage)$")
     understudy_module(${folder} understudy_checked_headers)

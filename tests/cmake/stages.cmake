@@ -15,21 +15,26 @@ understudy_stage(modules
   mailboxes.* named.* node.* node_program.node_service observe.* options.* parts.* polling.*
   programs.* protocol.* recovery.* replica.* roster.* security.* service.* status.* structures.*
   style.* support.* testing.* tools.* topics.* transport.* wire.*
-  membership_monitor.evicting membership_monitor.monitor_walk membership_monitor.plan_walk
-  request_forwarder.exactly_once
-  storage.bit_flip storage.crash_matrix storage.disk_fault
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)
 
 understudy_stage(processes
-  deploy.* monitoring.* namespaces.* node_program.* processes.* releases.stored_data system.*
-  example.cluster_demo* example.node.* named.few_threads
+  deploy.manifests monitoring.rules namespaces.* node_program.* processes.* releases.stored_data
+  system.* example.cluster_demo* example.node.* named.few_threads
   service.bad_day service.callers_service service.customers service.handlers service.repairs
   service.reshaped service.sales service.topics)
 
 understudy_stage(manual
-  docs.* example.* install.first_step install.prefix install.starter system.erasing)
+  docs.* example.* install.prefix system.erasing)
 
 understudy_stage(misuse compile_fail.*)
+understudy_stage(random
+  membership_monitor.evicting membership_monitor.monitor_walk membership_monitor.plan_walk
+  request_forwarder.exactly_once storage.bit_flip storage.crash_matrix storage.disk_fault
+  structures.counters_runs structures.limiter_runs structures.locks_runs structures.map_runs
+  structures.queue_runs structures.topics_runs testing.linearizability)
+understudy_stage(places
+  deploy.* monitoring.* namespaces.zones node_program.proxy node_program.starting processes.lives
+  releases.stored_data.crashes system.worker_service)
 understudy_stage(long
   namespaces.deploy.* node.layout_compilers node_program.quiet_watcher processes.identity
   processes.torture system.paused_demo testing.seeds)
@@ -50,4 +55,4 @@ understudy_usual_time(150
   node_program.scale processes.identity service.ways_to_wait system.paused_demo system.ticket_shop
   testing.seeds ui.browser ui.chat)
 understudy_usual_time(300 disks.* install.consume_fetched install.fetched_manual model
-  releases.rolling_update releases.stored_data sweep)
+  releases.rolling_update releases.stored_data* sweep)

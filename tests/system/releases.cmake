@@ -25,9 +25,11 @@ target_link_libraries(old_orders PRIVATE understudy::compiled_service understudy
 add_library(dies_at_sync MODULE "${folder}/dies_at_sync.cpp")
 target_link_libraries(dies_at_sync PRIVATE understudy_warnings)
 target_compile_features(dies_at_sync PRIVATE cxx_std_23)
-understudy_test(releases.stored_data "${folder}/stored_data" ${node} ${nodectl}
+set(stored_data "${folder}/stored_data" ${node} ${nodectl}
   $<TARGET_FILE:readme_service> $<TARGET_FILE:old_orders> $<TARGET_FILE:dies_at_sync>
   $<TARGET_FILE:other_carts>)
+understudy_test(releases.stored_data ${stored_data} StoredData)
+understudy_test(releases.stored_data.crashes ${stored_data} Crashes)
 
 # The updates need the commit of the previous release.
 file(STRINGS "${PROJECT_SOURCE_DIR}/CHANGELOG.md" release REGEX "^## .*: commit " LIMIT_COUNT 1)
