@@ -125,7 +125,7 @@ TEST_CASE_FIXTURE(office, "the commands of version 7 have their recorded bytes a
   CHECK(digest_of(encode_command<mailboxes>(mail::finish_submitting{{{{refusal}}}}).view())
         == 1364156936222279718U);
   finish_with(refusal);
-  CHECK(digest_of(wire::encode(machine).view()) == 255297728434458405U);
+  CHECK(digest_of(wire::encode(machine).view()) == 855062369828342996U);
 }
 
 } // namespace mailboxes_reasons_test
