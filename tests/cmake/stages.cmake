@@ -18,9 +18,9 @@ understudy_stage(modules
   example.check_history.* example.inspect.* example.nodectl.* example.play.* example.simulate.*)
 
 understudy_stage(processes
-  deploy.manifests monitoring.rules namespaces.* node_program.* processes.* releases.stored_data
-  system.* example.cluster_demo* example.node.* named.few_threads
-  service.bad_day service.callers_service service.customers service.handlers service.repairs
+  deploy.manifests monitoring.rules namespaces.* node_program.* processes.bank releases.stored_data
+  system.* example.cluster_demo.* example.node.* named.few_threads
+  service.callers_service service.customers service.handlers service.repairs
   service.reshaped service.sales service.topics)
 
 understudy_stage(manual
@@ -31,18 +31,19 @@ understudy_stage(random
   membership_monitor.evicting membership_monitor.monitor_walk membership_monitor.plan_walk
   request_forwarder.exactly_once storage.bit_flip storage.crash_matrix storage.disk_fault
   structures.counters_runs structures.limiter_runs structures.locks_runs structures.map_runs
-  structures.queue_runs structures.topics_runs testing.linearizability)
+  structures.queue_runs structures.topics_runs
+  testing.burst_scenarios testing.linearizability testing.random_deployment)
 understudy_stage(places
-  deploy.* monitoring.* namespaces.zones node_program.proxy node_program.starting processes.lives
-  releases.stored_data.crashes system.worker_service)
+  deploy.* example.cluster_demo monitoring.* namespaces.zones node_program.proxy
+  node_program.starting processes.* releases.stored_data.crashes system.worker_service)
 understudy_stage(long
   namespaces.deploy.* node.layout_compilers node_program.quiet_watcher processes.identity
   processes.torture system.paused_demo testing.seeds)
-understudy_stage(load node_program.scale service.overload service.ways_to_wait)
+understudy_stage(load node_program.scale service.bad_day service.overload service.ways_to_wait)
 understudy_stage(disks disks.*)
 understudy_stage(released
   compatibility.* odr.check releases.rolling_update system.orders_update system.ticket_shop)
-understudy_stage(packages install.*)
+understudy_stage(packages docs.tutorial install.*)
 understudy_stage(browser ui.*)
 understudy_stage(models model)
 understudy_stage(gcc containers.O* gcc.*)
