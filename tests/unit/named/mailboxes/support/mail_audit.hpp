@@ -111,6 +111,7 @@ public:
 
   template <class Archive> void serialize(Archive& archive) {
     archive(real_, hosts_, introduced_, enlisted_, open_, aside_, newest_, marks_, served_);
+    archive(not_stored(now_));
   }
 
 private:
