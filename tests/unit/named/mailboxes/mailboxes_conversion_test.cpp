@@ -105,6 +105,15 @@ TEST_CASE("an earlier state is converted although the cursor has passed its name
   CHECK(x.left() == 0);
 }
 
+TEST_CASE("a message runs after the conversion that it has caused") {
+  shop x{0};
+  const auto id = x.run(mail::letter{"cart/0", {bytes{"add"}}});
+  x.run(mail::set_state{"cart", "0", {bytes{"old"}}});
+  x.convert();
+  CHECK(x.left() == 0);
+  CHECK(x.work().at(0).id == id);
+}
+
 TEST_CASE("the next host orders a conversion again that an operator has erased") {
   shop x{1};
   const auto id = x.work().at(0).id;

@@ -465,4 +465,37 @@ TEST_CASE_FIXTURE(hosting, "a host gives no certain error for a turn that is old
   CHECK(answers.at(1).error == errc::too_large);
 }
 
+TEST_CASE_FIXTURE(hosting, "a host loads the entries again that an operator has changed") {
+  const auto set = [&](const char* value) {
+    mail::set_entries what{{"k", "a", {bytes{"state"}}}};
+    what.entries.items = {{"\1seat", value}};
+    apply(what);
+  };
+  start_host();
+  set("ann");
+  post("k/a");
+  end("k/a");
+  run();
+  set("bob");
+  post("k/a");
+  CHECK(actors.at("k/a")->start.entries.find("\1seat") == "bob");
+}
+
+TEST_CASE_FIXTURE(hosting, "a message of the previous struct never runs on a converted state") {
+  terms.version = 2;
+  terms.kinds.at("k").structs = {2};
+  apply(mail::join{{2}, 1h, 1});
+  apply(mail::leave{{2}});
+  start_host();
+  post("k/a");
+  const auto asking = actors.at("k/a")->open.value();
+  const mail::send batch{{8}, 0, 1h, {{{"other/b", {bytes{"pay"}}}, {1}, true}}};
+  apply(mail::send_journaled{{{batch}, {{asking.of}}}, {mail::request_terms{.version = 1}}});
+  apply(mail::raise_version{2});
+  apply(mail::set_state{"k", "a", {bytes{"new"}, 2}});
+  end("k/a");
+  run();
+  CHECK(machine.query(mail::list_aside{}).items.at(0).id == asking.id);
+}
+
 } // namespace mailboxes_host_test
