@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include "unit/named/mailboxes/support/host_bench.hpp"
+#include "unit/named/mailboxes/support/post_office.hpp"
 
 #include <algorithm>
 #include <chrono>
