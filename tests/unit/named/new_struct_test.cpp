@@ -7,6 +7,8 @@
 
 #include <doctest/doctest.h>
 
+#include "unit/structures/leases/support/small_cluster.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -300,6 +302,32 @@ TEST_CASE("a conversion passes over two structs, and keeps a large map in its pl
         == std::vector<std::uint64_t>{20'000, 40, 0});
   REQUIRE(bench.request<hall>("h", fill{7}));
   CHECK(bench.query<hall>("h", hall::sum{}) == 19'999 - 19'507 + 7);
+}
+
+/// Its map has another position, so the conversion writes all seats again.
+struct moved_hall {
+  static constexpr std::string_view kind_name = "hall";
+  static constexpr std::uint32_t since = 2;
+  using previous = first_hall;
+  static moved_hall from(const previous& old) { return {old.doors, old.seats}; }
+  using messages = commands<fill>;
+  static void handle(fill) {}
+  entry_set<int> doors;
+  entry_map<int, std::string> seats;
+};
+
+TEST_CASE_FIXTURE(coordination_support::small_cluster<mailboxes>,
+                  "a conversion beyond command_bytes_max pauses its name, and keeps the entries") {
+  const named_client names{system, first};
+  const auto old = spawn_host(system, first, {kind<first_hall>()}).value();
+  for (int from = 0; from < 12'000; from += 500)
+    REQUIRE(names.request<first_hall>("h", fill{from}).get());
+  old.stop().wait();
+  const auto host = spawn_host(system, first, {kind<moved_hall>()}).value();
+  await(mail::get_usage{}, [](const auto& now) { return now.hosts == 1; });
+  REQUIRE(first.submit(mail::raise_version{2}).get());
+  await(mail::list_conversions{}, [](const auto& now) { return now.paused == 1; });
+  CHECK(first.query(mail::read_entries{"hall/h"}).get().value().summary.counts.at(0) == 12'000);
 }
 
 // -- mistakes, and the long form ------------------------------------------------------------------

@@ -120,7 +120,7 @@ inline void add_positions(const wire::detail::build_types& of, release_lines& to
       to.push_back({key, std::to_string(position)});
 }
 
-/// Returns the name of a kind in the keys of its constants, which each of its structs has anew.
+/// Returns the label for the samples and choices of one struct, such as `cart` or `cart since 2`.
 template <class K> [[nodiscard]] std::string struct_label() {
   return std::string{K::kind_name}
          + (understudy::detail::replaces_struct<K> ? " since " + std::to_string(since_of<K>) : "");
