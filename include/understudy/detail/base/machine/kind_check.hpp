@@ -137,7 +137,7 @@ concept converts_previous = requires(const Kind::previous& old) {
   { Kind::from(old) } -> std::same_as<Kind>;
 };
 
-/// Compares only the versions. `kind_types` compares the bytes.
+/// Compares only the versions. `check_previous` compares the bytes.
 template <class Kind> consteval bool continues_messages() {
   const auto old = list_traits<typename Kind::previous::messages>::versions();
   const auto own = list_traits<typename Kind::messages>::versions();

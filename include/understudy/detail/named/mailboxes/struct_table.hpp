@@ -19,7 +19,7 @@ namespace understudy::structures::detail {
 
 template <class = void> struct lazy_struct_table {
   std::map<std::string, std::set<std::uint32_t>> recorded;
-  /// The address of each kind from which no conversions are ordered yet.
+  /// For each kind, the next address that the background conversion looks at.
   std::map<std::string, mail::address> cursors;
   cow_map<std::pair<std::string, std::uint32_t>, std::uint64_t> counts; ///< derived from the states
 
