@@ -44,7 +44,6 @@ include(UnderstudyRooms)
 
 find_package(Threads REQUIRED)
 find_package(cereal 1.3 REQUIRED)
-find_package(tl-expected REQUIRED)
 find_package(UnderstudyXxhash REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
 if(UNDERSTUDY_CAF)
@@ -62,7 +61,7 @@ target_compile_features(understudy_pure INTERFACE cxx_std_23)
 list(TRANSFORM understudy_pure_headers PREPEND include/ OUTPUT_VARIABLE files)
 target_sources(understudy_pure INTERFACE FILE_SET HEADERS BASE_DIRS include FILES ${files})
 target_link_libraries(understudy_pure INTERFACE
-  cereal::cereal tl::expected understudy::xxhash OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+  cereal::cereal understudy::xxhash OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
 # The whole library: understudy::pure and the actors that run it.
 if(UNDERSTUDY_CAF)

@@ -79,7 +79,7 @@ static_assert(ballot_keeper<counting_store> && snapshot_leaver<counting_store>);
 
 store_opener counted(store_opener open, std::shared_ptr<std::atomic<std::uint64_t>> syncs) {
   return [open = std::move(open), syncs = std::move(syncs)](const store_wish& wish) {
-    return open(wish).map(
+    return open(wish).transform(
         [&](any_store&& store) { return any_store{counting_store{std::move(store), syncs}}; });
   };
 }

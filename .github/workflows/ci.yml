@@ -57,7 +57,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
-      - run: vcpkg install caf cereal xxhash tl-expected toml11
+      - run: vcpkg install caf cereal xxhash toml11
       - name: Compile the engine and the README's program without a deprecated call
         run: |
           docker run --rm --volume "$PWD:/understudy:ro" --workdir /understudy \

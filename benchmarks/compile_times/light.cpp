@@ -7,9 +7,9 @@
 #include <cereal/archives/portable_binary.hpp>
 #include <cereal/types/map.hpp>
 #include <cereal/types/string.hpp>
-#include <tl/expected.hpp>
 
 #include <chrono>
+#include <expected>
 #include <future>
 #include <iostream>
 #include <map>
@@ -39,14 +39,14 @@ template <class T> T copy_through_bytes(T value) {
   return copy;
 }
 
-template <class T> using result = tl::expected<T, std::string>;
+template <class T> using result = std::expected<T, std::string>;
 
 std::future<result<int>> decode_later(std::future<result<std::string>> text) {
   const auto shared = std::make_shared<decltype(text)>(std::move(text));
   return std::async(std::launch::deferred, [shared]() -> result<int> {
     const auto got = shared->get();
     if (!got)
-      return tl::unexpected{got.error()};
+      return std::unexpected{got.error()};
     return copy_through_bytes(std::stoi(*got));
   });
 }

@@ -74,7 +74,7 @@ public:
         options.seeds.push_back(p.node);
     auto started = understudy::spawn_node<web_tier>(system_, options);
     if (!started)
-      return tl::unexpected{started.error()};
+      return std::unexpected{started.error()};
     players_.push_back({.name = options.name,
                         .node = *started,
                         .clients = {},
@@ -88,7 +88,7 @@ public:
     who.node.stop().wait();
     auto started = understudy::spawn_node<web_tier>(system_, options_of(who.name));
     if (!started)
-      return tl::unexpected{started.error()};
+      return std::unexpected{started.error()};
     who.node = *started;
     who.alive = true;
     tell_clients();
@@ -107,7 +107,7 @@ public:
       auto client = understudy::spawn_client<web_tier>(system_, contacts_from(beside),
                                                        options_.client, seeds_.next());
       if (!client)
-        return tl::unexpected{client.error()};
+        return std::unexpected{client.error()};
       system_.spawn<load_actor>(control_, client->actor(), host.answered);
       host.clients.push_back(*client);
     }

@@ -44,7 +44,7 @@ public:
           "CREATE TABLE IF NOT EXISTS log (at INTEGER PRIMARY KEY, record BLOB)",
           "CREATE TABLE IF NOT EXISTS snapshot (at BLOB, stamp BLOB, members BLOB, image BLOB)"})
       if (auto done = opened.run(statement); !done)
-        return tl::unexpected{done.error()};
+        return std::unexpected{done.error()};
     return opened;
   }
 
@@ -74,7 +74,7 @@ public:
   }
 
 private:
-  [[nodiscard]] tl::unexpected<understudy::failure> failed(int result) const {
+  [[nodiscard]] std::unexpected<understudy::failure> failed(int result) const {
     const auto code = result == SQLITE_BUSY ? errc::storage_in_use : errc::storage_failed;
     return understudy::fail(code, "sqlite: " + std::string{sqlite3_errmsg(handle_.get())});
   }
@@ -107,7 +107,7 @@ public:
   static expected<sqlite_store> open(const fs::path& path, const understudy::store_wish& wish) {
     auto opened = database::open(path);
     if (!opened)
-      return tl::unexpected{opened.error()};
+      return std::unexpected{opened.error()};
     sqlite_store store{std::move(*opened)};
     bool retired = wish.anew;
     bool owned = false;
@@ -123,7 +123,7 @@ public:
     if (done && !owned)
       done = store.make_owner(wish.newcomer);
     if (!done)
-      return tl::unexpected{done.error()};
+      return std::unexpected{done.error()};
     return store;
   }
 
@@ -166,12 +166,12 @@ public:
                            [&](sqlite3_stmt* row) -> expected<void> {
                              auto read = understudy::storage::entry_from(bytes_at(row, 0));
                              if (!read)
-                               return tl::unexpected{read.error()};
+                               return std::unexpected{read.error()};
                              found.entries.push_back(std::move(*read));
                              return {};
                            });
     if (!done)
-      return tl::unexpected{done.error()};
+      return std::unexpected{done.error()};
     return found;
   }
 

@@ -33,8 +33,8 @@ int main(int argc, char** argv) {
     if (verb != "count" && !(verb == "add" && std::cin >> article))
       return complain({understudy::errc::rejected, "write `add GUEST ARTICLE` or `count GUEST`"});
     const auto done = verb == "add"
-                          ? names.request<cart>(guest, cart::add{article}).get().map(print)
-                          : names.query<cart>(guest, cart::count{}).get().map(print);
+                          ? names.request<cart>(guest, cart::add{article}).get().transform(print)
+                          : names.query<cart>(guest, cart::count{}).get().transform(print);
     if (!done)
       return complain(done.error());
   }

@@ -89,7 +89,7 @@ template <single_machine M>
   const auto finish = [&]<class Reply>(Reply& reply) -> expected<change<M>> {
     if (from.reply.empty()) // a reply that is nested too deep has no bytes
       return std::move(to);
-    return wire::decode_layered<Reply>(from.reply.view(), "reply").map([&](Reply&& read) {
+    return wire::decode_layered<Reply>(from.reply.view(), "reply").transform([&](Reply&& read) {
       reply = std::move(read);
       return std::move(to);
     });

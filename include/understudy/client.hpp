@@ -73,7 +73,7 @@ spawn_client(caf::actor_system& system, std::vector<contact> nodes,
   auto body = start_client(system, std::move(nodes), options, random_seed, network,
                            {.kind = &kind_of<M>(), .handlers = machine_handlers<M>});
   if (!body)
-    return tl::unexpected<failure>{std::move(body.error())};
+    return std::unexpected<failure>{std::move(body.error())};
   return cluster_client<M>{std::move(*body)};
 }
 

@@ -365,6 +365,14 @@ template <asked_and_answered R>
 
 namespace detail {
 
+/// Decodes the `expected<reply>` of a command or query `R`, or passes on its failure.
+template <asked_and_answered R>
+[[nodiscard]] expected<typename R::reply> decode_result(const auto& got) {
+  if (!got)
+    return std::unexpected{got.error()};
+  return decode_reply<R>(got->body);
+}
+
 /// With `any_fields`, only `R` can show whether this build knows the version of the request.
 template <class Result, class R, class Use>
 [[nodiscard]] expected<Result> read_and_use(const wire::request_parts& parts, std::string_view what,
@@ -374,7 +382,7 @@ template <class Result, class R, class Use>
                                             wire::detail::value_reader{__builtin_addressof(asked)},
                                             version == any_fields);
       !read)
-    return tl::unexpected{std::move(read.error())};
+    return std::unexpected{std::move(read.error())};
   return use(std::as_const(asked));
 }
 
@@ -385,7 +393,7 @@ template <class Result, template <class...> class List, class... Rs, class Use>
                                         std::string_view what, std::uint32_t version, Use use) {
   auto parts = wire::detail::split_listed(encoded, what, version, sizeof...(Rs));
   if (!parts)
-    return tl::unexpected{std::move(parts.error())};
+    return std::unexpected{std::move(parts.error())};
   static constexpr std::array<expected<Result> (*)(const wire::request_parts&, std::string_view,
                                                    Use&, std::uint32_t),
                               sizeof...(Rs)>
@@ -452,7 +460,7 @@ template <class M> struct command_checker {
         if (std::optional<std::string> why = M::check(what))
           return fail_publicly(errc::rejected, std::move(*why));
       } catch (const std::exception& e) {
-        return tl::unexpected{
+        return std::unexpected{
             partly_public(errc::rejected, "check threw", std::string{": "} + e.what())};
       } catch (...) {
         return fail_publicly(errc::rejected, "check threw");
@@ -502,7 +510,7 @@ template <class M>
           return fail(errc::busy);
       return wire::encode_layered(found, {version, any_fields, order});
     } catch (const refusal& refused) {
-      return tl::unexpected{refused.why()};
+      return std::unexpected{refused.why()};
     }
   };
   const typename queries_of<M>::type list{};
@@ -573,7 +581,7 @@ template <single_machine M>
     try {
       return wire::detail::encode_result(detail::apply_to(machine, what, at), {version}, pool);
     } catch (const refusal& refused) {
-      return tl::unexpected{refused.why()};
+      return std::unexpected{refused.why()};
     }
   };
   const typename M::commands list{};

@@ -333,7 +333,7 @@ template <state_machine M, class Keeper = machine_keeper<M>>
                           .handlers = machine_handlers<M>,
                           .spawn_keeper = spawn_keeper<Keeper>});
   if (!body)
-    return tl::unexpected<failure>{std::move(body.error())};
+    return std::unexpected<failure>{std::move(body.error())};
   return node<M>{std::move(*body)};
 }
 

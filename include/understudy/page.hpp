@@ -147,7 +147,7 @@ private:
     const std::lock_guard lock{last_->mutex};
     if (instant::clock::now() >= last_->taken + state_age_max) {
       const auto begun = std::chrono::system_clock::now();
-      last_->state = survey({}).map([&](const cluster_survey& all) {
+      last_->state = survey({}).transform([&](const cluster_survey& all) {
         return ui::survey_json(all, how_ == access::admin, begun);
       });
       last_->taken = instant::clock::now();
@@ -230,7 +230,7 @@ private:
       return;
     lock.unlock();
     shared_->ask({}, [self = *this, begun = std::chrono::system_clock::now()](const auto& all) {
-      self.publish(all.map([&](const cluster_survey& good) {
+      self.publish(all.transform([&](const cluster_survey& good) {
         return ui::survey_json(good, self.shared_->how == page::access::admin, begun);
       }));
     });

@@ -259,7 +259,7 @@ start_service(caf::actor_system& system, service_options options, service_starte
               M first = {}) {
   return detail::start_application(system, std::move(options),
                                    detail::application_of(std::move(first), std::move(start)))
-      .map([](auto thread) { return running_service<M>{std::move(thread)}; });
+      .transform([](auto thread) { return running_service<M>{std::move(thread)}; });
 }
 
 } // namespace understudy

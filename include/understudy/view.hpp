@@ -80,7 +80,7 @@ public:
     try {
       return detail::ask_of(*machine_, what, copy_->date->at);
     } catch (const refusal& refused) {
-      return tl::unexpected{refused.why()};
+      return std::unexpected{refused.why()};
     } catch (...) {
       return fail(errc::machine_stopped, "the query threw: " + *thrown_by([] { throw; }));
     }
@@ -104,7 +104,7 @@ public:
                                                   interval limit) {
     data_reader reader{std::move(shelf)};
     wake_replica();
-    return reader.wait_for({}, limit).map([&](const auto&) { return reader; });
+    return reader.wait_for({}, limit).transform([&](const auto&) { return reader; });
   }
 
   /// Returns the newest view. It never waits for the state machine.
@@ -113,7 +113,7 @@ public:
   /// Blocks until a view has the entry `index`, such as that of a write's `receipt`. Fails with
   /// `timed_out` after `limit`, and as soon as the node or its state machine stops.
   [[nodiscard]] expected<data_view<M>> wait_for(log_index index, any_interval limit) const {
-    return shelf_->wait_for(index, limit).map(view_of);
+    return shelf_->wait_for(index, limit).transform(view_of);
   }
 
 private:

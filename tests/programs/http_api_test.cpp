@@ -131,7 +131,7 @@ private:
     asked_limit = limit;
     asked_name = name;
     if (wanted.code != errc::none)
-      return then(tl::unexpected{wanted});
+      return then(std::unexpected{wanted});
     const understudy::applied_at at{.index = {++index},
                                     .stamp = stamp,
                                     .session = name ? name->session : understudy::session_id{}};
@@ -160,7 +160,7 @@ private:
 
   template <class T> [[nodiscard]] understudy::expected<T> unless_failing(T result) const {
     if (wanted.code != errc::none)
-      return tl::unexpected{wanted};
+      return std::unexpected{wanted};
     return result;
   }
 };

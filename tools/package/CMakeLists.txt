@@ -45,7 +45,7 @@ set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_NAME libunderstudy-dev)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_UNSPECIFIED_DESCRIPTION
   "The headers and static libraries to replicate a state machine in C++23.")
-string(JOIN ", " CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS libcaf-dev libcereal-dev libexpected-dev
+string(JOIN ", " CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS libcaf-dev libcereal-dev
   libssl-dev libtoml11-dev libxxhash-dev nlohmann-json3-dev)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_RECOMMENDS libboost-dev) # for the component service
 

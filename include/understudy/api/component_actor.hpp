@@ -88,7 +88,7 @@ public:
   void on(std::same_as<local_call> auto& what, instant, part_outbox& out) {
     const auto id = what.id;
     if (const auto why = call(out, true, std::move(what)))
-      out.tell(local_answer{id, tl::unexpected{as_failure(why)}});
+      out.tell(local_answer{id, std::unexpected{as_failure(why)}});
   }
 
   template <class N> void on(N& what, instant, part_outbox& out) {

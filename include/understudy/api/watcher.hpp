@@ -24,10 +24,10 @@ void read_changes(watch_cursor& cursor, interval wait, Then then, bool sets_futu
     auto one = decode_change<M>(encoded);
     while (!one && !all->empty() && all->back().index == encoded.index)
       all->pop_back(); // a batch has all changes of an entry, or none
-    return std::move(one).map([&](change<M>&& read) { all->push_back(std::move(read)); });
+    return std::move(one).transform([&](change<M>&& read) { all->push_back(std::move(read)); });
   };
   const auto done = [all, to = std::make_shared<Then>(std::move(then))](expected<void> good) {
-    (*to)(std::move(good).map([&] { return std::move(*all); }));
+    (*to)(std::move(good).transform([&] { return std::move(*all); }));
   };
   cursor.next(wait, {add, done, sets_future});
 }

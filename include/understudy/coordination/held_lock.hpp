@@ -74,7 +74,7 @@ struct lock_news {
   void follow(const contender& state, const expected<void>& verdict = {}) {
     held_until = state.held_until();
     if (state.state() != contender::phase::holding)
-      ended.set(state.why().code == errc::none ? expected<void>{} : tl::unexpected{state.why()});
+      ended.set(state.why().code == errc::none ? expected<void>{} : std::unexpected{state.why()});
     if (state.state() == contender::phase::ended)
       released.set(state.may_have_lease()
                        ? fail_publicly(errc::outcome_unknown,

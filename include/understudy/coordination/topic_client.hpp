@@ -78,7 +78,7 @@ private:
 
   static expected<std::shared_ptr<const void>> decode(const understudy::detail::shared_event& one) {
     return wire::decode_layered<Payload>(one.payload.view(), "payload", true)
-        .map([&](Payload&& value) -> std::shared_ptr<const void> {
+        .transform([&](Payload&& value) -> std::shared_ptr<const void> {
           return std::make_shared<topic_event<Payload>>(
               topic_event<Payload>{one.number, std::move(value)});
         });

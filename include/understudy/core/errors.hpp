@@ -10,12 +10,10 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/errors/causes.hpp>
 
-#include <tl/expected.hpp>
-
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <exception>
+#include <expected>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -203,14 +201,14 @@ struct failure {
   template <class Archive> void serialize(Archive& archive) { archive(code, detail, leader); }
 };
 
-/// A value or a `failure`. It is no std::expected, because applications call its `map`.
-template <class T> using expected = tl::expected<T, failure>;
+/// A value or a `failure`.
+template <class T> using expected = std::expected<T, failure>;
 
 /// Returns an error that converts to any `expected`. Its text is private, so the HTTP port logs it,
 /// and does not send it.
-[[nodiscard]] inline tl::unexpected<failure> fail(errc code, std::string detail = {},
-                                                  member_id leader = {}) {
-  return tl::unexpected<failure>{failure{code, std::move(detail), leader}};
+[[nodiscard]] inline std::unexpected<failure> fail(errc code, std::string detail = {},
+                                                   member_id leader = {}) {
+  return std::unexpected<failure>{failure{code, std::move(detail), leader}};
 }
 
 /// Returns a failure whose text any caller may read.
@@ -219,9 +217,9 @@ template <class T> using expected = tl::expected<T, failure>;
 }
 
 /// Acts as `fail`, but any caller may read the text.
-[[nodiscard]] inline tl::unexpected<failure> fail_publicly(errc code, std::string text,
-                                                           member_id leader = {}) {
-  return tl::unexpected<failure>{public_failure(code, std::move(text), leader)};
+[[nodiscard]] inline std::unexpected<failure> fail_publicly(errc code, std::string text,
+                                                            member_id leader = {}) {
+  return std::unexpected<failure>{public_failure(code, std::move(text), leader)};
 }
 
 namespace detail {
@@ -284,7 +282,7 @@ inline void append_public(failure& why, const std::string& more) {
 } // namespace understudy
 
 /// The exception of `value()` on a failure. Its text is the code and the reason.
-template <> class tl::bad_expected_access<understudy::failure> : public std::exception {
+template <> class std::bad_expected_access<understudy::failure> : public bad_expected_access<void> {
 public:
   explicit bad_expected_access(understudy::failure why)
       : why_{std::move(why)}, text_{to_string(why_.code)} {

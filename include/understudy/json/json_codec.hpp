@@ -31,7 +31,7 @@ template <class T> [[nodiscard]] const wire::detail::description& json_descripti
   try {
     throw;
   } catch (const std::exception& e) {
-    return tl::unexpected{understudy::detail::partly_public(
+    return std::unexpected{understudy::detail::partly_public(
         errc::undecodable, "cannot convert the value", std::string{": "} + e.what())};
   } catch (...) {
     return fail_publicly(errc::undecodable, "cannot convert the value: its serialize has thrown");
@@ -49,10 +49,10 @@ template <wire::codable T>
     auto made
         = web::detail::bytes_from_json(detail::json_description<T>(), text.empty() ? "{}" : text);
     if (!made)
-      return tl::unexpected{std::move(made.error())};
-    expected<T> result{tl::in_place};
+      return std::unexpected{std::move(made.error())};
+    expected<T> result{std::in_place};
     if (auto read = wire::decode_in(made->version, made->data.view(), "the body", *result); !read)
-      return tl::unexpected{std::move(read.error())};
+      return std::unexpected{std::move(read.error())};
     return result;
   } catch (...) {
     return detail::failed_conversion();

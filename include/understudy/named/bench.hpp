@@ -192,7 +192,7 @@ public:
     K own{};
     return bench_
         ->load(structures::mail::address_of<K>(name), understudy::detail::outline_of_kind<K>, &own)
-        .map([&] { return std::move(own); });
+        .transform([&] { return std::move(own); });
   }
 
   /// Returns the timers of a name, and the number of its waiting messages.

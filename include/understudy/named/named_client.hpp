@@ -89,10 +89,10 @@ template <class K> struct kind_interface {
     else if (auto asked = try_query(name, kind_query_of<K>(what)))
       to.asked = std::move(*asked);
     else
-      to.what = tl::unexpected{std::move(asked.error())};
+      to.what = std::unexpected{std::move(asked.error())};
     if constexpr (!std::is_void_v<reply_of<K, M>>)
       to.decode = [](const expected<bytes>& got) {
-        return read_answer<reply_of<K, M>>(got).map(
+        return read_answer<reply_of<K, M>>(got).transform(
             [](reply_of<K, M>&& value) { return caf::make_message(std::move(value)); });
       };
   }

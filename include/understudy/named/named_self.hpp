@@ -282,7 +282,7 @@ template <class Reply, class Handle, class... Ts>
 pending<expected<Reply>> named<K>::async_ask(const Handle& to, any_interval limit,
                                              Ts&&... what) const {
   return async_call<expected<Reply>>([&](const completion<expected<Reply>>& done) {
-    const auto failed = [done](const caf::error& why) { done(tl::unexpected{as_failure(why)}); };
+    const auto failed = [done](const caf::error& why) { done(std::unexpected{as_failure(why)}); };
     auto open = ask(static_cast<detail::serving_state&>(*own_).self, to, interval{limit},
                     std::forward<Ts>(what)...);
     if constexpr (std::is_void_v<Reply>)

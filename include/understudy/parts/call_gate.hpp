@@ -35,7 +35,7 @@ public:
 
   void on(local_call& what, instant now, part_outbox& out) {
     if (auto good = judge(what.body, now); !good)
-      return out.tell(local_answer{what.id, tl::unexpected{std::move(good.error())}});
+      return out.tell(local_answer{what.id, std::unexpected{std::move(good.error())}});
     out.pass_on(std::move(what));
   }
 
@@ -51,7 +51,7 @@ public:
       if (auto good = judge(one.body, now))
         what.batch.push_back(std::move(one));
       else
-        refused.batch.push_back({one.id, tl::unexpected{std::move(good.error())}});
+        refused.batch.push_back({one.id, std::unexpected{std::move(good.error())}});
     }
     if (!refused.batch.empty())
       out.send(from, std::move(refused));
@@ -101,7 +101,7 @@ private:
   }
 
   template <class T> [[nodiscard]] expected<void> check(const T& what, instant now) {
-    expected<void> result = expected<void>{check_(what, now)}.map_error(detail::published);
+    expected<void> result = expected<void>{check_(what, now)}.transform_error(detail::published);
     // With other codes a client would retry, or misreport an earlier attempt (C4).
     if (!result && result.error().code != errc::overloaded)
       result.error().code = errc::rejected;

@@ -63,7 +63,7 @@ struct offered_call {
     if (auto asked = understudy::detail::kind_queries<Kind>::make(actor, what))
       (*reader)(std::move(*asked), take);
     else
-      take(tl::unexpected{asked.error()});
+      take(std::unexpected{asked.error()});
   }
 
   /// Returns the node, for a query. `M` must be the state machine of the service.

@@ -67,7 +67,7 @@ private:
                   .type = &typeid(R),
                   .encoded = wire::encode_request(0, what, understudy::detail::any_fields)});
     if (!got.admits())
-      return tl::unexpected{failure{
+      return std::unexpected{failure{
           .code = errc::rejected,
           .detail = got.response ? got.response->body : got.reason,
           .application_code = got.response ? std::to_string(got.response->status) : got.error}};

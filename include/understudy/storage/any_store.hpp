@@ -211,7 +211,7 @@ using store_opener = std::function<expected<any_store>(const store_wish&)>;
 /// Wraps an opened store, or returns its error.
 template <node_store S> [[nodiscard]] expected<any_store> open_any(expected<S> store) {
   if (!store)
-    return tl::unexpected<failure>{std::move(store.error())};
+    return std::unexpected<failure>{std::move(store.error())};
   return any_store{std::move(*store)};
 }
 

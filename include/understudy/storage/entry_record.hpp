@@ -84,7 +84,7 @@ namespace detail {
                  .body = from.part(command_head_bytes, from.size())};
 }
 
-[[nodiscard]] inline tl::unexpected<failure> unknown_kind(std::uint64_t kind) {
+[[nodiscard]] inline std::unexpected<failure> unknown_kind(std::uint64_t kind) {
   return fail(errc::undecodable, "an entry has the unknown kind " + std::to_string(kind));
 }
 
@@ -99,7 +99,7 @@ namespace detail {
     content = understudy::detail::read_content<payload>(rest, static_cast<std::uint8_t>(kind));
   };
   if (auto done = wire::read_all(from.view().subspan(entry_head_bytes), "entry", read); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   return content;
 }
 
@@ -115,7 +115,7 @@ namespace detail {
   const auto* at = from.view().data();
   auto content = detail::content_from(get<std::uint64_t>(at + 24), from);
   if (!content)
-    return tl::unexpected<failure>{std::move(content.error())};
+    return std::unexpected<failure>{std::move(content.error())};
   return entry{
       .index = {get<std::uint64_t>(at)},
       .term = {get<std::uint64_t>(at + 8)},

@@ -246,7 +246,7 @@ template <state_machine M, structures::actor_kind Kind, structures::actor_kind..
                                                           const M& first,
                                                           const Samples&... samples) {
   if (const auto stored = check_stored_fields<M, Kind, Kinds...>(first); !stored)
-    return tl::unexpected{stored.error()};
+    return std::unexpected{stored.error()};
   return releases::guarded([&] {
     auto current = releases::build_of(first, samples...);
     current.kinds = releases::kinds_of<Kind, Kinds...>(samples...);

@@ -114,7 +114,7 @@ private:
     return {};
   }
 
-  [[nodiscard]] tl::unexpected<failure> no_room(disk_call call) const {
+  [[nodiscard]] std::unexpected<failure> no_room(disk_call call) const {
     return faulty_disk::refused(call, name_, no_room_left);
   }
 

@@ -52,12 +52,12 @@ template <class T> void load(input_archive& archive, expected<T>& result) {
   bool has_value = false;
   load(archive, has_value);
   if (has_value) {
-    result.emplace();
+    result = expected<T>{std::in_place};
     archive(*result);
   } else {
     failure why;
     archive(why);
-    result = tl::unexpected<failure>{std::move(why)};
+    result = std::unexpected<failure>{std::move(why)};
   }
 }
 
@@ -112,7 +112,7 @@ template <codable T>
 [[nodiscard]] expected<T> decode(std::span<const std::byte> data, std::string_view what = "value") {
   expected<T> result{T{}};
   if (auto done = decode_into(data, what, *result); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   return result;
 }
 

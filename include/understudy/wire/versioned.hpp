@@ -133,7 +133,7 @@ template <codable T>
   if (auto done = detail::decode_layers(data, what, detail::codec_of<T>,
                                         __builtin_addressof(*result), adds_all_layers);
       !done)
-    return tl::unexpected{std::move(done.error())};
+    return std::unexpected{std::move(done.error())};
   return result;
 }
 

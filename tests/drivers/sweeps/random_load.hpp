@@ -251,7 +251,7 @@ private:
       what.ballast = detail::oversized_ballast(random_);
     const auto deadline = mixes && random_.chance(0.3) ? soon(at) : deadline_of(c, at);
     const auto then = [this, &c, floor, at, turn = c.ledger.asked()](const expected<reply>& r) {
-      auto count = r ? decode_reply<tally::bump>(r->body) : tl::unexpected<failure>{r.error()};
+      auto count = r ? decode_reply<tally::bump>(r->body) : std::unexpected<failure>{r.error()};
       if (const auto wrong = c.ledger.bumped(floor, count); wrong && !c.is_lost)
         throw invariant_violated{"I8", {}, "caller " + std::to_string(c.who) + ": " + *wrong};
       if (count && !c.is_lost)

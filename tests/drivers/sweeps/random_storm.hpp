@@ -141,7 +141,7 @@ private:
         .body = encode_command<tally>(tally::bump{who, std::string(plan_.value_bytes, 'b')})};
     const auto then = [=, this, turn = ledgers_[who].asked(),
                        life = senders_[position].life](const expected<reply>& got) {
-      const auto count = got.map(&reply::body).and_then(decode_reply<tally::bump>);
+      const auto count = understudy::detail::decode_result<tally::bump>(got);
       check("I8", ledgers_[who].bumped(floor, count));
       if (count && keeps_order && life == senders_[position].life)
         check_order(senders_[position].counts, turn, *count);

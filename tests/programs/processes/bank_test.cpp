@@ -124,7 +124,9 @@ TEST_CASE_FIXTURE(bank, "each transfer happens once while processes die, pause a
   const auto client = connect_client<mailboxes>(system, {.seeds = {all["c"].address}}).value();
   const auto await_hosts = [&](std::uint64_t count) {
     wait_until(std::to_string(count) + " hosts run", [&] {
-      return client.query(mailboxes::get_usage{}).get().map(&mail::usage::hosts) == count;
+      return client.query(mailboxes::get_usage{}).get().transform([](const mail::usage& all) {
+        return all.hosts;
+      }) == count;
     });
   };
 

@@ -116,7 +116,7 @@ int main(int argc, char** argv) {
     options.tcp.protocol_max = understudy::protocol_oldest;
   if (const auto* directory = std::getenv("SMALL_DISK"))
     options.node.store = [path = std::string{directory}](const understudy::store_wish& wish) {
-      return understudy::open_any(understudy::store_in(path)(wish).map(
+      return understudy::open_any(understudy::store_in(path)(wish).transform(
           [&](auto store) { return small_disk{std::move(store), path + ".full"}; }));
     };
   const auto start = [](understudy::service<shop>& here) {

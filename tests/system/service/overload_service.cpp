@@ -187,7 +187,7 @@ int main(int argc, char** argv) {
   if (const auto* directory = std::getenv("DISK"))
     options.node.store = [path = std::string{directory}](const store_wish& wish) {
       return open_any(
-          store_in(path)(wish).map([](auto store) { return uneven_disk{std::move(store)}; }));
+          store_in(path)(wish).transform([](auto store) { return uneven_disk{std::move(store)}; }));
     };
   if (!std::getenv("CUT_OFF"))
     return run_service<shop>(argc, argv, start, options);

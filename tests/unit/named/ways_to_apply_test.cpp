@@ -173,7 +173,7 @@ struct scene : small_cluster<office> {
   /// Returns a function that waits for the result.
   [[nodiscard]] std::function<expected<void>()> begin(order what) {
     const auto waiter = [](auto result) {
-      return [shared = result.share()] { return shared.get().map([](const auto&) {}); };
+      return [shared = result.share()] { return shared.get().transform([](const auto&) {}); };
     };
     what.is_transaction = by.is_transaction;
     what.publishes = by.publishes;

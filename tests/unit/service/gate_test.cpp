@@ -73,7 +73,7 @@ void try_typed(const bad_request& bad, const caller<bank>& at) {
   const caf::scoped_actor self{at.body().system};
   ask(self, at.actor(), patience, what)
       .receive([&](int paid) { bad.expect<int>(paid); },
-               [&](const caf::error& why) { bad.expect<int>(tl::unexpected{as_failure(why)}); });
+               [&](const caf::error& why) { bad.expect<int>(std::unexpected{as_failure(why)}); });
 }
 
 void try_encoded(const bad_request& bad, const caller<bank>& at) {

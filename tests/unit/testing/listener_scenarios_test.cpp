@@ -38,7 +38,7 @@ struct caller {
       return;
     const auto to_bump = ledger.asked_to_bump();
     x.run.submit(at, tally::bump{who}, [this, to_bump](const expected<reply>& r) {
-      auto counted = r ? decode_reply<tally::bump>(r->body) : tl::unexpected<failure>{r.error()};
+      auto counted = r ? decode_reply<tally::bump>(r->body) : std::unexpected<failure>{r.error()};
       note(ledger.bumped(to_bump, counted));
     });
     const auto to_count = ledger.asked_to_count();

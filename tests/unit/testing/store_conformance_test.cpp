@@ -27,7 +27,7 @@ store_opener durable_on(const disk_ptr& disk) {
     auto in = std::make_unique<faulty_directory>(disk);
     if (wish.anew)
       if (auto done = storage::archive_files(*in); !done)
-        return tl::unexpected<failure>{done.error()};
+        return std::unexpected<failure>{done.error()};
     return open_any(durable_store::open(std::move(in),
                                         {.node = wish.newcomer.id, .start = wish.newcomer.start},
                                         {.segment_bytes = 4096, .seed = wish.seed}));

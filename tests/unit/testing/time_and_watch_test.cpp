@@ -62,7 +62,8 @@ template <class M = alarms> struct cluster : testing::simulation<M> {
   expected<watched> watch(member_id at, log_index from, interval limit = {}) {
     return wait(this->call(at, wire::as_query({from, limit}))).and_then([&](const reply& got) {
       wire::watch_reader reader{from};
-      return reader.read(got.body).map([&](auto all) { return watched{all, reader.position()}; });
+      return reader.read(got.body).transform(
+          [&](auto all) { return watched{all, reader.position()}; });
     });
   }
 

@@ -36,7 +36,7 @@ parse_admin_address(std::string_view text) {
   }
   auto at = understudy::protocol::parse_host_and_port(text);
   if (!at)
-    return tl::unexpected{at.error()};
+    return std::unexpected{at.error()};
   if (at->port == 0)
     return understudy::fail(understudy::errc::invalid_option, "the port must not be 0");
   return admin_address{std::move(scheme), std::move(*at)};

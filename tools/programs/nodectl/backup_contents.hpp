@@ -82,11 +82,11 @@ backup_contents(const std::string& path, std::istream& in, std::ostream* termina
   progress_line progress{terminal};
   const auto data = understudy::detail::open_backup(path, in, progress.of("checking"));
   if (!data)
-    return tl::unexpected{data.error()};
+    return std::unexpected{data.error()};
   understudy::replica state{understudy::make_port<store_machine>()};
   const auto done = rebuild(*data, path, state, "table", progress.of("rebuilding"));
   if (!done && done.error().code != understudy::errc::service_mismatch)
-    return tl::unexpected{done.error()};
+    return std::unexpected{done.error()};
   const auto version = std::to_string(data->members().content->machine_version);
   if (!done)
     return detail::contents_table(*data,

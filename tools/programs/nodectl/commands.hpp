@@ -334,7 +334,7 @@ private:
   understudy::expected<void> make_way(const std::string& path, const understudy::remains& data) {
     if (!told_.replace || uses_stream())
       return {};
-    return set_aside_precious(path, data).map([&](const std::string& moved) {
+    return set_aside_precious(path, data).transform([&](const std::string& moved) {
       if (!moved.empty())
         err_ << "nodectl: warning: " << printable(moved) << '\n';
     });
@@ -354,13 +354,13 @@ private:
     };
     auto got = ask_for_file(at, what);
     if (!written)
-      return tl::unexpected{written.error()};
+      return std::unexpected{written.error()};
     if (got.succeeded()) {
       auto data = draft.verify("the received file", progress.of("checking"));
       if (data)
         return std::optional{std::move(*data)};
       if (data.error().code != understudy::errc::undecodable)
-        return tl::unexpected{data.error()};
+        return std::unexpected{data.error()};
       got = {.how = contact::silent, .why = printable(data.error().detail)};
     }
     asker_.complain(at, got);
@@ -393,7 +393,7 @@ private:
     for (const auto& path : told_.paths) {
       auto left = understudy::open_remains(path, progress_line{terminal_}.of("checking"));
       if (!left)
-        return tl::unexpected{left.error()};
+        return std::unexpected{left.error()};
       all.push_back(std::move(*left));
     }
     return all;

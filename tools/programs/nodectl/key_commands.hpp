@@ -5,7 +5,6 @@
 /// Executes the commands of nodectl that read and write keys, through the HTTP ports of nodes.
 
 #include <nlohmann/json.hpp>
-#include <tl/expected.hpp>
 
 #include "../node/store/key_value.hpp"
 #include "admin_client.hpp"
@@ -20,6 +19,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <istream>
 #include <optional>
@@ -51,7 +51,7 @@ public:
   }
 
 private:
-  using index_or_exit = tl::expected<std::uint64_t, exit_code>;
+  using index_or_exit = std::expected<std::uint64_t, exit_code>;
   using item_taker = std::function<void(std::uint64_t, const nlohmann::json&)>;
 
   exit_code get() {
@@ -146,10 +146,10 @@ private:
         what.query.emplace_back("after", *after);
       const auto page = asker_.ask(told_.addresses, what);
       if (!page)
-        return tl::unexpected{page.error()};
+        return std::unexpected{page.error()};
       if (what.excludes(page->cluster)) {
         err_ << "nodectl: " << other_cluster(what, *page);
-        return tl::unexpected{exit_code::no};
+        return std::unexpected{exit_code::no};
       }
       if (cluster_.empty())
         cluster_ = page->cluster;

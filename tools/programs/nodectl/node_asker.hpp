@@ -4,12 +4,11 @@
 /// \file
 /// Sends a request to one node after another, and collects the complaints about nodes that fail.
 
-#include <tl/expected.hpp>
-
 #include "admin_client.hpp"
 #include "exit_code.hpp"
 #include "json_text.hpp"
 
+#include <expected>
 #include <ostream>
 #include <string>
 #include <utility>
@@ -24,9 +23,9 @@ public:
   /// Returns the reply of the first node that executes the request. Prints the complaints if a node
   /// rejects the request, or if no node executes it. It also returns a failure that `expects`
   /// accepts.
-  [[nodiscard]] tl::expected<reply, exit_code> ask(const std::vector<std::string>& places,
-                                                   const request& what,
-                                                   bool (*expects)(const reply&) = nullptr) {
+  [[nodiscard]] std::expected<reply, exit_code> ask(const std::vector<std::string>& places,
+                                                    const request& what,
+                                                    bool (*expects)(const reply&) = nullptr) {
     for (const auto& at : places) {
       auto got = nodes_.ask(at, what);
       if (got.succeeded() || (expects && expects(got))) {
@@ -39,11 +38,11 @@ public:
       if (text_in(got.body, "error") == "no_such_route" && &at != &places.back())
         continue; // the next node may have a newer build
       if (is_certain(got))
-        return tl::unexpected{show_complaints(status_of(got))};
+        return std::unexpected{show_complaints(status_of(got))};
       complaints_ += "nodectl: the outcome is unknown; the request may still be executed\n";
       break;
     }
-    return tl::unexpected{show_complaints(exit_code::unknown)};
+    return std::unexpected{show_complaints(exit_code::unknown)};
   }
 
   void complain(const std::string& at, const reply& got) {

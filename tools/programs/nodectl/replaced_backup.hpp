@@ -29,7 +29,7 @@ set_aside_precious(const std::string& path, const understudy::remains& next) {
   if (!files::is_regular_file(path, why) || files::is_empty(path, why))
     return std::string{};
   const auto old = understudy::open_remains(path);
-  const auto cluster = old.map(cluster_in).value_or("unknown");
+  const auto cluster = old.transform(cluster_in).value_or("unknown");
   const bool is_own = old && cluster == cluster_in(next);
   if (is_own && old->last().index <= next.last().index)
     return std::string{};

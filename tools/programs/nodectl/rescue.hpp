@@ -41,7 +41,7 @@ rescue(const std::vector<understudy::remains>& all, const options& told, std::os
       newest = i;
   }
   return backup_before(all[newest], failed).and_then([&](const understudy::remains& backup) {
-    return write_remains(backup, told.file, understudy::if_exists::refuse, out).map([&] {
+    return write_remains(backup, told.file, understudy::if_exists::refuse, out).transform([&] {
       return "saved " + told.paths[newest] + " up to " + last_entry_of(backup)
              + ", without entries " + std::to_string(told.before) + " to "
              + std::to_string(all[newest].last().index.value);
@@ -76,7 +76,7 @@ rescue(const std::vector<understudy::remains>& all, const options& told, std::os
       .and_then([&] { return backup_before(all, first); })
       .and_then([&](understudy::remains backup) {
         backup.failed.reset();
-        return write_remains(backup, told.file, then, out).map([&] {
+        return write_remains(backup, told.file, then, out).transform([&] {
           return "saved up to " + last_entry_of(backup) + ", without entry "
                  + std::to_string(told.before) + " and " + std::to_string(later)
                  + (later == 1 ? " later command" : " later commands");

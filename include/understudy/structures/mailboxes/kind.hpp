@@ -80,7 +80,7 @@ template <actor_kind K>
     if (auto read = load_kind_state(understudy::detail::outline_of_kind<K>,
                                     {&stored->data, stored->version}, &*state);
         !read)
-      return tl::unexpected{std::move(read.error())};
+      return std::unexpected{std::move(read.error())};
   return state;
 }
 

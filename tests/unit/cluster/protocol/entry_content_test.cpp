@@ -38,7 +38,7 @@ expected<content> decoded(const encoded_content& encoded) {
     read = understudy::detail::read_content<content>(from, encoded.kind);
     CHECK(from.select_protocol(0) == protocol_newest);
   });
-  return done.map([&] { return read; });
+  return done.transform([&] { return read; });
 }
 
 } // namespace

@@ -412,7 +412,7 @@ TEST_CASE("no value is lost on a connection of either version") {
 
 TEST_CASE("a failure travels with all its fields, and in version 12 as the text of 0.11.0") {
   const auto sent = [](const failure& why, std::uint32_t version) {
-    const answers one{{{.id = {1}, .result = tl::unexpected{why}}}};
+    const answers one{{{.id = {1}, .result = std::unexpected{why}}}};
     return decode(encode(one, version), version).value().get<answers>().batch.at(0).result.error();
   };
   for (const auto& text : test_support::own_sentences()) {

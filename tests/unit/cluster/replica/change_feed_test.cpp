@@ -63,7 +63,7 @@ struct busy_fixture {
     return out.notices.back()
         .get<replica_answer>()
         .result.and_then([&](const bytes& body) { return reader.read(body); })
-        .map([](const auto& changes) { return changes.size(); });
+        .transform([](const auto& changes) { return changes.size(); });
   }
 
   expected<std::size_t> read(wire::watch_reader& reader) {

@@ -40,7 +40,7 @@ expected<watched> read(change_history& all, log_index from, std::size_t bytes_ma
   auto got = step(all, reader, bytes_max);
   while (got && reader.has_part())
     got = step(all, reader, bytes_max);
-  return got.map([&](const auto& changes) { return watched{changes, reader.position()}; });
+  return got.transform([&](const auto& changes) { return watched{changes, reader.position()}; });
 }
 
 } // namespace

@@ -67,7 +67,7 @@ struct stored {
     }
     if (how == ending::stopped)
       REQUIRE(store->close());
-    store = tl::unexpected<failure>{failure{}};
+    store = std::unexpected<failure>{failure{}};
     disk->kill();
     whole = fingerprint_of(*model.now().recover());
   }

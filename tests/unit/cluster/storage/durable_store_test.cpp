@@ -148,7 +148,7 @@ TEST_CASE("a snapshot lets the segments go that it covers") {
   image->digest = digest_of(image->image.view());
   used.write(*store, {.base = image});
   CHECK(used.segments().size() < before / 2);
-  store = tl::unexpected<failure>{failure{}}; // releases the directory
+  store = std::unexpected<failure>{failure{}}; // releases the directory
   CHECK(used.is_whole());
 }
 
@@ -164,7 +164,7 @@ TEST_CASE("after a purge, the next snapshot removes each segment with an earlier
   used.write(*store, {.base = image});
   CHECK(store->files_after() == log_index{90});
   CHECK(used.segments().size() == 1);
-  store = tl::unexpected<failure>{failure{}}; // releases the directory
+  store = std::unexpected<failure>{failure{}}; // releases the directory
   CHECK(used.is_whole());
 }
 

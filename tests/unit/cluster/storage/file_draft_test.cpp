@@ -48,7 +48,7 @@ struct bench {
     const auto it = store.drafts()({{{index}, {1}}, {}, members, index <= 100});
     for (std::size_t at = 0; at < image.size(); at += 100)
       static_cast<void>(it->append(image.part(at, 100).view()));
-    return it->finish().map(
+    return it->finish().transform(
         [](snapshot s) { return std::make_shared<const snapshot>(std::move(s)); });
   }
 

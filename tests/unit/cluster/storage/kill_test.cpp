@@ -47,7 +47,7 @@ constexpr storage::log_layout layout{.segment_bytes = 64 * 1024, .seed = 1};
 expected<durable_store> open_in(const std::string& path) {
   auto held = storage::posix_directory::open(path, storage::access::hold);
   if (!held)
-    return tl::unexpected<failure>{held.error()};
+    return std::unexpected<failure>{held.error()};
   return durable_store::open(std::move(*held), {.node = {7}, .start = 99}, layout);
 }
 
@@ -259,7 +259,7 @@ TEST_CASE("a real file system that is full holds writing up, and loses nothing (
   CHECK(done.error().detail.find(small.path()) != std::string::npos);
   CHECK(confirmed > 100);
   SUBCASE("what was confirmed is there for the next start") {
-    store = tl::unexpected<failure>{failure{}};
+    store = std::unexpected<failure>{failure{}};
     auto again = open_in(small.path());
     REQUIRE_MESSAGE(again, again.error().detail);
     CHECK(again->recover()->entries.size() >= confirmed);
@@ -313,7 +313,7 @@ TEST_CASE("a disk that turns read-only stops a store at work, and has what was c
   CHECK(done.error().detail.find("Read-only file system") != std::string::npos);
   CHECK(done.error().detail.find(disk.path()) != std::string::npos);
   CHECK(store->sync().error() == done.error());
-  store = tl::unexpected<failure>{failure{}};
+  store = std::unexpected<failure>{failure{}};
   REQUIRE(disk.mount_again());
   auto again = open_in(disk.path());
   REQUIRE_MESSAGE(again, again.error().detail);

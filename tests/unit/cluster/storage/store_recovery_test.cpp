@@ -339,7 +339,7 @@ TEST_CASE("whichever call fails while a store writes and closes, the error is fi
   const auto work = [&](const disk_ptr& on) -> expected<void> {
     auto store = open_store(on, {.segment_bytes = 700'000, .seed = 2});
     if (!store)
-      return tl::unexpected<failure>{store.error()};
+      return std::unexpected<failure>{store.error()};
     const auto done = store->write(large).and_then([&] { return store->sync(); });
     if (done)
       return store->close();

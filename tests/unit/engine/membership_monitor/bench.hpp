@@ -314,7 +314,7 @@ private:
     }
     auto next = apply(*n.log->newest().content, what.what, next_index(*n.log));
     if (!next) {
-      n.inbox.push_back(change_taken{what.id, tl::unexpected{next.error()}});
+      n.inbox.push_back(change_taken{what.id, std::unexpected{next.error()}});
       return;
     }
     const bool there = *next == *n.log->newest().content;

@@ -96,7 +96,7 @@ struct desk : structure_support::updated_office, mail::call_driver {
   }
 
   [[nodiscard]] expected<reply> reply_to(const query& what) const {
-    return answer_query(machine, what.body).map([&](const bytes& body) {
+    return answer_query(machine, what.body).transform([&](const bytes& body) {
       return reply{body, now.index};
     });
   }

@@ -48,7 +48,7 @@ struct scene {
         = start_node(system, std::move(options),
                      {with(), machine_handlers<old_shop>, spawn_keeper<machine_keeper<old_shop>>});
     if (!body)
-      return tl::unexpected{body.error()};
+      return std::unexpected{body.error()};
     const auto now = running.emplace_back(*body)
                          .wait_until(
                              [](const node_status& is) {
@@ -58,7 +58,7 @@ struct scene {
                          .value();
     if (!now.ready) {
       CHECK(now.applied == log_index{});
-      return tl::unexpected{now.obstacle};
+      return std::unexpected{now.obstacle};
     }
     return running.back();
   }

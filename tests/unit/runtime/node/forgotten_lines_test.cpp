@@ -117,11 +117,11 @@ struct scene {
         system, std::move(options),
         {with(), us::machine_handlers<old_shop>, us::spawn_keeper<us::machine_keeper<old_shop>>});
     if (!body)
-      return tl::unexpected{body.error()};
+      return std::unexpected{body.error()};
     const auto is_over = [](const auto& is) { return is.ready || is.trouble.code != us::errc{}; };
     const auto now = running.emplace_back(*body).wait_until(is_over, patience).value();
     if (!now.ready)
-      return tl::unexpected{now.trouble};
+      return std::unexpected{now.trouble};
     return running.back();
   }
 

@@ -93,7 +93,7 @@ struct fixture {
     const caf::scoped_actor self{system};
     ask(self, at.actor(), patience, what)
         .receive([&](const typename R::reply& got) { result = got; },
-                 [&](const caf::error& why) { result = tl::unexpected{as_failure(why)}; });
+                 [&](const caf::error& why) { result = std::unexpected{as_failure(why)}; });
     return result.value();
   }
 

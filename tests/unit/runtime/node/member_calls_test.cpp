@@ -57,7 +57,7 @@ struct company_fixture {
     const caf::scoped_actor self{system};
     ask(self, to, patience, what...)
         .receive([&](int got) { result = got; },
-                 [&](const caf::error& why) { result = tl::unexpected{as_failure(why)}; });
+                 [&](const caf::error& why) { result = std::unexpected{as_failure(why)}; });
     return result;
   }
 

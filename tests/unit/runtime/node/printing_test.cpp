@@ -36,7 +36,7 @@ TEST_CASE("every public enum prints its names") {
 TEST_CASE("value() of a failure throws an exception that has the reason") {
   const expected<int> refused = fail(errc::rejected, "the shelf is empty");
   CHECK_THROWS_WITH_AS(static_cast<void>(refused.value()), "rejected: the shelf is empty",
-                       tl::bad_expected_access<failure>);
+                       std::bad_expected_access<failure>);
 }
 
 } // namespace printing_test

@@ -203,7 +203,7 @@ TEST_CASE_FIXTURE(fixture,
   const auto restore = [&](const office& build) {
     return spawn_node<office>(
                system, {.name = "new", .recover = decode_remains(file.view()).value()}, build)
-        .map([&](const node<office>& made) { nodes.push_back(made); });
+        .transform([&](const node<office>& made) { nodes.push_back(made); });
   };
   CHECK(restore({.secret = 1}).error().detail.contains("--accept-replay"));
   CHECK(restore({}));
@@ -251,7 +251,7 @@ TEST_CASE_FIXTURE(fixture, "a build with other replies restores no backup, unles
                                .recover = decode_remains(file.view()).value(),
                                .accept_replay = accepts ? understudy::detail::build_digest() : ""},
                               build)
-        .map([&](const node<office>& made) { nodes.push_back(made); });
+        .transform([&](const node<office>& made) { nodes.push_back(made); });
   };
   CHECK(restore({.bonus = 1}, false).error().detail.find("--accept-replay") != std::string::npos);
   CHECK(restore({.bonus = 1}, true));

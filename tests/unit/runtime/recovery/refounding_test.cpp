@@ -322,9 +322,10 @@ TEST_CASE("the new cluster raises an old protocol version, and keeps one that it
     auto members = *log.left.members().content;
     members.protocol_version = stored;
     log.add(std::make_shared<const configuration>(members));
-    return refound(log.left, who, {55}, make_port<diary>()).map([](const recovered_state& made) {
-      return made.base->members.content->protocol_version;
-    });
+    return refound(log.left, who, {55}, make_port<diary>())
+        .transform([](const recovered_state& made) {
+          return made.base->members.content->protocol_version;
+        });
   };
   log.left.kept.entries.clear();
   auto first = made_of({1}, {1});

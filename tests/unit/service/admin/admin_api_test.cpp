@@ -47,30 +47,31 @@ public:
   const event_history& events() const override { return history; }
   expected<understudy::settings> settings() const override { return rules; }
   void survey(taker<understudy::cluster_survey> then) override {
-    then(reports.map([&](const auto& all) { return understudy::cluster_survey{now, all}; }));
+    then(reports.transform([&](const auto& all) { return understudy::cluster_survey{now, all}; }));
   }
   void journal(interval limit, taker<std::vector<understudy::journal_line>> then) override {
-    then(note("journal", {}, limit).map([&](log_index) { return lines; }));
+    then(note("journal", {}, limit).transform([&](log_index) { return lines; }));
   }
   void bootstrap(interval limit, taker<void> then) override {
-    then(note("bootstrap", {}, limit).map([](log_index) {}));
+    then(note("bootstrap", {}, limit).transform([](log_index) {}));
   }
   void trust(interval limit, taker<bool> then) override {
-    then(note("trust", {}, limit).map([](log_index) { return true; }));
+    then(note("trust", {}, limit).transform([](log_index) { return true; }));
   }
   void give_up_vote(taker<void> then) override { then(spared); }
   void leave(taker<understudy::leave_ended> then) override {
-    then(note("leave", {}, 0s).map([&](log_index) { return end; }));
+    then(note("leave", {}, 0s).transform([&](log_index) { return end; }));
   }
   void snapshot(interval limit, taker<log_index> then) override {
     then(note("snapshot", {}, limit));
   }
   void remains(interval limit, taker<understudy::remains> then) override {
-    then(
-        note("remains", {}, limit).map([](log_index) { return understudy::remains{.node = {1}}; }));
+    then(note("remains", {}, limit).transform([](log_index) {
+      return understudy::remains{.node = {1}};
+    }));
   }
   void backup(interval limit, taker<understudy::remains> then) override {
-    then(note("backup", {}, limit).map([this](log_index) { return backed_up; }));
+    then(note("backup", {}, limit).transform([this](log_index) { return backed_up; }));
   }
   understudy::remains backed_up{.node = {2}};
   void read_files(std::function<http_answer()> open, http_reply reply) override { reply(open()); }
@@ -92,10 +93,10 @@ public:
   void plan_if(const std::vector<understudy::supposed>& what, interval limit,
                taker<understudy::forecast> then) override {
     supposed = what;
-    then(note("plan", {}, limit).map([&](log_index) { return forecast; }));
+    then(note("plan", {}, limit).transform([&](log_index) { return forecast; }));
   }
   void safe_to_stop(member_id who, interval limit, taker<bool> then) override {
-    then(note("safe", who, limit).map([&](log_index) { return safe; }));
+    then(note("safe", who, limit).transform([&](log_index) { return safe; }));
   }
 
   understudy::node_status now{
@@ -127,7 +128,7 @@ private:
       told += ':' + m->name;
     asked_limit = most;
     if (wanted.code != errc::none)
-      return tl::unexpected{wanted};
+      return std::unexpected{wanted};
     return log_index{7};
   }
 };

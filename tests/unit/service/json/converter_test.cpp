@@ -50,7 +50,7 @@ private:
       fill(to.emplace());
   }
   template <class T> void fill(understudy::expected<T>& to) {
-    make<bool>() ? to = make<T>() : to = tl::unexpected{make<understudy::failure>()};
+    make<bool>() ? to = make<T>() : to = std::unexpected{make<understudy::failure>()};
   }
   template <class... Ts> void fill(std::variant<Ts...>& to) {
     ((make<bool>() ? fill(to.template emplace<Ts>()) : void()), ...);

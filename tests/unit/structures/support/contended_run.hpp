@@ -107,7 +107,7 @@ private:
       this->send(this->any_caller(), what,
                  [=, this](const structure_support::outcome<Command>& result) {
                    if (!result.reply)
-                     return then(tl::unexpected{result.reply.error()});
+                     return then(std::unexpected{result.reply.error()});
                    attempts.at(who).is_lost = result.is_lost;
                    if constexpr (requires { typename Structure::claimed_job; })
                      receive(who, wire::encode(structures::jobs_in<Structure>(

@@ -112,7 +112,7 @@ private:
     const auto from = watcher_.position();
     if (!result || result->index.next() < from)
       return fail(result ? errc::stale : result.error().code);
-    return watcher_.read(result->body).map([&](const auto&) {
+    return watcher_.read(result->body).transform([&](const auto&) {
       std::vector<holder_id> all;
       for (auto i = host_.grants->lower_bound(from);
            i != host_.grants->end() && i->first < watcher_.position(); ++i)

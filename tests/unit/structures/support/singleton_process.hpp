@@ -93,7 +93,7 @@ private:
     understudy::structures::send_command<locks>(
         request_, call, [&]<class Command>(const Command& what) {
           run_.submit(node, what, [this, who](const understudy::expected<understudy::reply>& got) {
-            const auto reply = got.map([](const understudy::reply& encoded) {
+            const auto reply = got.transform([](const understudy::reply& encoded) {
               return understudy::structures::as_lease_reply(
                   understudy::decode_reply<Command>(encoded.body).value(), encoded.index);
             });

@@ -85,7 +85,7 @@ protected:
                [this, then, sent = run_->now(), origin = origin_](const expected<reply>& r) {
                  --open_;
                  if (then)
-                   then({r.map(&reply::body).and_then(decode_reply<Request>), sent, run_->now(),
+                   then({understudy::detail::decode_result<Request>(r), sent, run_->now(),
                          origin != origin_ || (r && r->index <= origin_),
                          r ? r->index : log_index{}});
                });

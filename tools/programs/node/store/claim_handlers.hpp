@@ -45,7 +45,8 @@ public:
     const auto take = [self = shared_from_this(), call, then](auto got) {
       self->is_in_doubt_
           = !got && (self->is_in_doubt_ || got.error().code == understudy::errc::outcome_unknown);
-      then(got.map([&](auto& done) { return self->note(done.value, call, done.receipt.index); }));
+      then(got.transform(
+          [&](auto& done) { return self->note(done.value, call, done.receipt.index); }));
     };
     understudy::structures::send_command<job_queue>(request_, call, [&](auto command) {
       store_.submit(std::move(command), {}, std::min(call.deadline, limit_), take);

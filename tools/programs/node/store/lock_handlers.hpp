@@ -29,7 +29,7 @@ public:
 
   void send(const lease_call& call, reply_taker then) override {
     const auto take = [self = shared_from_this(), then](const auto& got) {
-      then(got.map([&](const auto& done) { return self->note(done.value, done.receipt); }));
+      then(got.transform([&](const auto& done) { return self->note(done.value, done.receipt); }));
     };
     if (call.what == lease_call::kind::release)
       store_.submit(key_value::leave_line{place_}, {}, call.deadline, take);

@@ -44,17 +44,19 @@ public:
         how.batch_bytes = watch_backlog_bytes;
       const auto source = of.member<table_member>().watch(what.from, how);
       read_changes(of, source, loop, what.wait, [then = std::move(then)](auto batch, auto next) {
-        then(std::move(batch).map([&](auto all) { return table_changes{std::move(all), next}; }));
+        then(std::move(batch).transform(
+            [&](auto all) { return table_changes{std::move(all), next}; }));
       });
     };
   }
 
   void read_turns(understudy::log_index from,
                   std::function<void(understudy::expected<turns>)> then) override {
-    read_changes(node_, node_.watch(from), loop_, std::chrono::seconds{1},
-                 [then = std::move(then)](const auto& batch, auto next) {
-                   then(batch.map([&](const auto& all) { return turns{waiters_in(all), next}; }));
-                 });
+    read_changes(
+        node_, node_.watch(from), loop_, std::chrono::seconds{1},
+        [then = std::move(then)](const auto& batch, auto next) {
+          then(batch.transform([&](const auto& all) { return turns{waiters_in(all), next}; }));
+        });
   }
 
   void open_session(interval limit, taker<understudy::session_id> then) override {
@@ -98,7 +100,7 @@ private:
 
     template <class Reply> void operator()(answer_of<Reply> got) const {
       if (!got)
-        return then(tl::unexpected{std::move(got.error())});
+        return then(std::unexpected{std::move(got.error())});
       then(understudy::answered<store_reply>{
           store_reply{std::in_place_type<Reply>, std::move(got->value)}, got->receipt});
     }
@@ -106,10 +108,11 @@ private:
 
   [[nodiscard]] static std::function<void(understudy::expected<std::monostate>)>
   without_value(done_taker then) {
-    return [then = std::move(then)](const auto& done) { then(done.map([](std::monostate) {})); };
+    return
+        [then = std::move(then)](const auto& done) { then(done.transform([](std::monostate) {})); };
   }
 
-  [[nodiscard]] static tl::unexpected<understudy::failure> unsupported() {
+  [[nodiscard]] static std::unexpected<understudy::failure> unsupported() {
     return understudy::fail_publicly(understudy::errc::version_not_in_use,
                                      "this build does not support the request; update the node");
   }

@@ -135,7 +135,7 @@ private:
       if (got)
         then(answer_of<Reply>{{std::get<Reply>(std::move(got->value)), got->receipt}});
       else
-        then(answer_of<Reply>{tl::unexpect, std::move(got.error())});
+        then(answer_of<Reply>{std::unexpect, std::move(got.error())});
     };
   }
 };

@@ -203,7 +203,7 @@ private:
       resume(weak, [got](waiting_room& self) {
         if (got)
           self.next_ = got->next;
-        self.pool_.on_changes(got.map([](const turns& some) { return some.waiters; }),
+        self.pool_.on_changes(got.transform([](const turns& some) { return some.waiters; }),
                               clock::now());
       });
     });

@@ -55,7 +55,7 @@ private:
   [[nodiscard]] static understudy::expected<std::optional<std::uint64_t>>
   first_index(const http_request& asked) {
     if (const auto last = understudy::web::detail::last_event_id(asked))
-      return number_of(last->first, last->second).map([](std::uint64_t i) {
+      return number_of(last->first, last->second).transform([](std::uint64_t i) {
         return std::max(i, i + 1);
       });
     if (const auto from = value_of(asked, "from"))

@@ -47,16 +47,17 @@ UNDERSTUDY_SEAM expected<void> load_kind_state(const kind_outline& kind, const s
                                                         + std::to_string(stored.struct_since)
                                                         + ": update this program");
   if (stored.version >= kind.struct_since)
-    return wire::detail::decode_layers(stored.data->view(), "state", *kind.state, state).map([&] {
-      if (stored.entries)
-        entry_fields{{kind.state, state}}.attach(stored.entries);
-    });
+    return wire::detail::decode_layers(stored.data->view(), "state", *kind.state, state)
+        .transform([&] {
+          if (stored.entries)
+            entry_fields{{kind.state, state}}.attach(stored.entries);
+        });
   if (!kind.previous)
     return fail_publicly(errc::version_unsupported, "the state has the struct before version "
                                                         + std::to_string(kind.struct_since)
                                                         + ", which this program has retired");
   const wire::detail::any_value old{*kind.previous->state};
-  return load_kind_state(*kind.previous, stored, old.get()).map([&] {
+  return load_kind_state(*kind.previous, stored, old.get()).transform([&] {
     kind.convert(old.get(), state);
   });
 }
@@ -65,17 +66,17 @@ UNDERSTUDY_SEAM expected<opened_state> open_state_with(const query_table& kind,
                                                        const stored_state& stored) {
   auto state = std::make_shared<const wire::detail::any_value>(*kind.types->state);
   if (auto read = load_kind_state(*kind.types, stored, state->get()); !read)
-    return tl::unexpected{std::move(read.error())};
+    return std::unexpected{std::move(read.error())};
   opened_state made{.reads_caller = kind.reads_caller};
   made.answer = [&kind, state = std::move(state)](const bytes& asked,
                                                   const asked_by& by) -> expected<bytes> {
     auto query = decode_request(kind.types->queries, asked, "query");
     if (!query)
-      return tl::unexpected{std::move(query.error())};
+      return std::unexpected{std::move(query.error())};
     try {
       return kind.answerers[query->tag](state->get(), query->fields.get(), by);
     } catch (const refusal& refused) {
-      return tl::unexpected{refused.why()};
+      return std::unexpected{refused.why()};
     }
   };
   return made;

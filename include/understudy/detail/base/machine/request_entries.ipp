@@ -38,13 +38,13 @@ UNDERSTUDY_SEAM expected<decoded_request>
 decode_request(std::span<const request_entry> all, const bytes& encoded, std::string_view what) {
   auto parts = wire::detail::split_listed(encoded.view(), what, any_fields, all.size());
   if (!parts)
-    return tl::unexpected{std::move(parts.error())};
+    return std::unexpected{std::move(parts.error())};
   const auto& entry = all[parts->tag];
   if (!entry.fields)
     return fail_publicly(errc::rejected, "the message " + std::string{entry.name} + " is retired");
   wire::detail::any_value fields{*entry.fields};
   if (auto read = wire::detail::read_fields(*parts, what, fields.reader(), true); !read)
-    return tl::unexpected{std::move(read.error())};
+    return std::unexpected{std::move(read.error())};
   return decoded_request{parts->tag, std::move(fields)};
 }
 

@@ -42,7 +42,7 @@ UNDERSTUDY_SEAM expected<cluster_key> cluster_key::load(const std::string& path)
                                       "because it may be a key");
   auto content = read_file("cluster key", path, readable_by::this_process, cluster_key_bytes_max);
   if (!content)
-    return tl::unexpected<failure>{std::move(content.error())};
+    return std::unexpected<failure>{std::move(content.error())};
   auto made = from(std::move(*content));
   if (!made)
     return detail::file_failure("cluster key", path, made.error().detail);

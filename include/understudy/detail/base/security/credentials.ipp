@@ -73,7 +73,7 @@ UNDERSTUDY_SEAM expected<credentials> credentials::load(tls_files files) {
   changes->note_reading();
   auto first = tls_context::load(files);
   if (!first)
-    return tl::unexpected<failure>{std::move(first.error())};
+    return std::unexpected<failure>{std::move(first.error())};
   return credentials{
       std::make_shared<shared>(std::move(files), std::move(changes), std::move(*first))};
 }
@@ -96,7 +96,7 @@ UNDERSTUDY_SEAM expected<void> credentials::reload() const {
   const std::lock_guard reloading{shared_->of_reload};
   shared_->changes->note_reading();
   auto done = tls_context::load(shared_->files).and_then([&](tls_context next) {
-    return shared_->outcome_of(shared_->complaint_about(next)).map([&] {
+    return shared_->outcome_of(shared_->complaint_about(next)).transform([&] {
       const std::lock_guard lock{shared_->of_current};
       shared_->current = std::move(next);
     });
@@ -130,7 +130,7 @@ credentials::follow_files(std::function<void(const expected<void>&)> report) con
   const auto look = [self = *this, report = std::move(report)] {
     self.shared_->changes->follow([&] { return self.reload(); }, report);
   };
-  return detail::start_file_watch(look).map([&](std::jthread thread) {
+  return detail::start_file_watch(look).transform([&](std::jthread thread) {
     std::shared_ptr<void> running = std::make_shared<std::jthread>(std::move(thread));
     shared_->watch = running;
     return running;

@@ -75,7 +75,7 @@ enum class readable_by : std::uint8_t {
 namespace detail {
 
 /// Fails with a text such as "the key file k.pem: is not a regular file".
-[[nodiscard]] inline tl::unexpected<failure>
+[[nodiscard]] inline std::unexpected<failure>
 file_failure(std::string_view what, const std::string& path, std::string_view why) {
   return fail(errc::invalid_option,
               "the " + std::string{what} + " file " + path + ": " + std::string{why});

@@ -50,7 +50,7 @@ inline int no_passphrase(char*, int, int, void*) {
 read_certificates(std::string_view what, const std::string& path) {
   const auto content = read_file(what, path, readable_by::anybody, pem_bytes_max);
   if (!content)
-    return tl::unexpected<failure>{content.error()};
+    return std::unexpected<failure>{content.error()};
   const clean_errors scope;
   const auto from = reader_of(*content);
   std::vector<certificate_ptr> found;
@@ -68,7 +68,7 @@ read_certificates(std::string_view what, const std::string& path) {
 [[nodiscard]] inline expected<key_ptr> read_private_key(const std::string& path) {
   const auto content = read_file("key", path, readable_by::this_process, pem_bytes_max);
   if (!content)
-    return tl::unexpected<failure>{content.error()};
+    return std::unexpected<failure>{content.error()};
   const clean_errors scope;
   const auto from = reader_of(*content);
   key_ptr key{PEM_read_bio_PrivateKey(from.get(), nullptr, no_passphrase, nullptr)};
@@ -152,7 +152,7 @@ public:
       return made;
     auto authorities = detail::read_certificates("authority", files.authority);
     if (!authorities)
-      return tl::unexpected<failure>{authorities.error()};
+      return std::unexpected<failure>{authorities.error()};
     const detail::clean_errors scope;
     std::erase_if(*authorities, [](const auto& one) { return !detail::is_authority(one); });
     if (!detail::trust(*SSL_CTX_get_cert_store(made->native()), *authorities))
@@ -230,17 +230,17 @@ private:
   [[nodiscard]] static expected<tls_context> load_own(const tls_files& files, side used_as) {
     auto chain = detail::read_certificates("certificate", files.certificate);
     if (!chain)
-      return tl::unexpected<failure>{std::move(chain.error())};
+      return std::unexpected<failure>{std::move(chain.error())};
     const auto key = detail::read_private_key(files.key);
     if (!key)
-      return tl::unexpected<failure>{key.error()};
+      return std::unexpected<failure>{key.error()};
     const detail::clean_errors scope;
     auto made = detail::bare_context();
     if (!made)
       return fail(errc::invalid_option,
                   "OpenSSL cannot set up TLS 1.3: " + detail::error_text("unknown reason"));
     if (auto shown = show(*made, files, *chain, **key, used_as); !shown)
-      return tl::unexpected<failure>{std::move(shown.error())};
+      return std::unexpected<failure>{std::move(shown.error())};
     return tls_context{std::move(made), *chain};
   }
 

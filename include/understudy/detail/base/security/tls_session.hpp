@@ -63,7 +63,7 @@ public:
       SSL_set_accept_state(made.get());
     tls_session session{std::move(made), limits};
     if (auto begun = session.shake_hands(); !begun)
-      return tl::unexpected<failure>{std::move(begun.error())};
+      return std::unexpected<failure>{std::move(begun.error())};
     return session;
   }
 
@@ -201,7 +201,7 @@ private:
   }
 
   [[nodiscard]] expected<void> state() const {
-    return failed_ ? expected<void>{tl::unexpected<failure>{*failed_}} : expected<void>{};
+    return failed_ ? expected<void>{std::unexpected<failure>{*failed_}} : expected<void>{};
   }
 
   void give_up(const std::string& why) { failed_ = failure{errc::not_trusted, "TLS: " + why}; }

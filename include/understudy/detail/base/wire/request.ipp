@@ -44,7 +44,7 @@ UNDERSTUDY_SEAM expected<request_parts> split_listed(std::span<const std::byte> 
   if (parts->tag < count)
     return *parts;
   using understudy::detail::cause;
-  return tl::unexpected{understudy::detail::caused_by(
+  return std::unexpected{understudy::detail::caused_by(
       what == "query" ? cause::unknown_query : cause::none, errc::undecodable,
       std::string{what} + ": tag " + std::to_string(parts->tag) + ", and this version knows "
           + std::to_string(count))};
@@ -59,7 +59,7 @@ UNDERSTUDY_SEAM expected<void> read_fields(const request_parts& parts, std::stri
                          "the " + std::string{what} + " sets fields of version "
                              + std::to_string(parts.version) + ", which this build lacks");
   if (!read)
-    return tl::unexpected{understudy::detail::published(std::move(read.error()))};
+    return std::unexpected{understudy::detail::published(std::move(read.error()))};
   return {};
 }
 

@@ -73,8 +73,7 @@ template <class T> consteval bool is_standard_type() {
 
 /// Returns true unless the type belongs to the standard library, to cereal or to understudy.
 template <class T> consteval bool is_application_type() {
-  return !has_name<T>("std::") && !has_name<T>("understudy::") && !has_name<T>("cereal::")
-         && !has_name<T>("tl::");
+  return !has_name<T>("std::") && !has_name<T>("understudy::") && !has_name<T>("cereal::");
 }
 
 // -- counting the fields --------------------------------------------------------------------------

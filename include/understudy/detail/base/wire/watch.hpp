@@ -67,7 +67,7 @@ public:
       rest = archive.take_shared(archive.left());
     };
     if (auto good = read_all(body.view(), "watch reply", split); !good)
-      return tl::unexpected{std::move(good.error())};
+      return std::unexpected{std::move(good.error())};
     if (head.large_size == 0)
       return finish(rest.view(), head.next);
     if (has_part() && head != at_)
@@ -93,7 +93,7 @@ private:
     });
     at_ = {good ? next : at_.next};
     std::string{}.swap(parts_);
-    return std::move(good).map([&] { return std::move(changes); });
+    return std::move(good).transform([&] { return std::move(changes); });
   }
 
   watch_head at_;

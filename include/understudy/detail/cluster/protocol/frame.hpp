@@ -117,7 +117,7 @@ public:
       if (header_held_ < header_.size())
         return std::nullopt;
       if (auto good = begin_body(); !good)
-        return tl::unexpected<failure>{std::move(good.error())};
+        return std::unexpected<failure>{std::move(good.error())};
     }
     if (cut_digest_)
       skip(data);

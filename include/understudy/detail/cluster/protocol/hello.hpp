@@ -132,7 +132,7 @@ namespace detail {
                                                    bool has_starts = false) {
   const auto newest = std::min(own.protocol_max, theirs.protocol_max);
   if (newest < std::max(own.protocol_min, theirs.protocol_min))
-    return tl::unexpected{detail::no_common_version(own, theirs)};
+    return std::unexpected{detail::no_common_version(own, theirs)};
   const bool may_be_copy
       = has_starts && theirs.role == peer_role::node && theirs.start == own.start;
   if (own.id == theirs.id && !may_be_copy)

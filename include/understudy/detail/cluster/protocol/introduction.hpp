@@ -176,12 +176,12 @@ private:
   expected<std::vector<frame>> meet(const frame& first) {
     auto theirs = decode_hello(first);
     if (!theirs)
-      return tl::unexpected<failure>{std::move(theirs.error())};
+      return std::unexpected<failure>{std::move(theirs.error())};
     const auto version = agree(own_, *theirs, starts_.starts.count() > 0);
     if (!version)
-      return tl::unexpected<failure>{version.error()};
+      return std::unexpected<failure>{version.error()};
     if (auto good = check_certificate(*theirs); !good)
-      return tl::unexpected<failure>{std::move(good.error())};
+      return std::unexpected<failure>{std::move(good.error())};
     if (own_.keyed != theirs->keyed)
       return fail(
           errc::not_trusted,
@@ -219,7 +219,7 @@ private:
     const auto right
         = detail::proof_of(*trust_.key, security::opposite(side_), their_body_, own_frame_.body);
     if (!right)
-      return tl::unexpected<failure>{right.error()};
+      return std::unexpected<failure>{right.error()};
     const bool is_right = security::is_same(*right, what.body.view());
     const auto is_proved = [&](const security::cluster_key& key) {
       const auto proof
@@ -247,7 +247,7 @@ private:
   expected<std::vector<frame>> check_service(const frame& what) {
     const auto theirs = detail::decode_service(what, version_);
     if (!theirs)
-      return tl::unexpected<failure>{theirs.error()};
+      return std::unexpected<failure>{theirs.error()};
     if (!theirs->name.empty() && !trust_.service.empty() && theirs->name != trust_.service)
       return fail(errc::service_mismatch, "the peer belongs to the service '" + theirs->name
                                               + "', and this process to '" + trust_.service + "'");
@@ -277,7 +277,7 @@ private:
   expected<std::vector<frame>> take_starts(const frame& what) {
     auto shown = decode_start_report(what);
     if (!shown)
-      return tl::unexpected<failure>{std::move(shown.error())};
+      return std::unexpected<failure>{std::move(shown.error())};
     their_starts_ = std::move(*shown);
     awaits_ = step::verdict;
     return std::vector<frame>{};
@@ -285,7 +285,7 @@ private:
 
   expected<std::vector<frame>> take_verdict(const frame& what) {
     if (auto good = decode_verdict(what); !good)
-      return tl::unexpected<failure>{std::move(good.error())};
+      return std::unexpected<failure>{std::move(good.error())};
     if (awaits_ != step::verdict)
       return fail(errc::undecodable, "the peer has sent two verdicts");
     awaits_ = is_accepted_ ? step::nothing : step::acceptance;
@@ -298,7 +298,7 @@ private:
     if (own_.keyed) {
       const auto made = detail::proof_of(*trust_.key, side_, own_frame_.body, their_body_);
       if (!made)
-        return tl::unexpected<failure>{made.error()};
+        return std::unexpected<failure>{made.error()};
       all.push_back({frame_kind::proof, bytes{std::span<const std::byte>{*made}}});
     }
     all.push_back(encode(own_service(), version_));

@@ -47,7 +47,7 @@ template <class M>
 [[nodiscard]] expected<peer_message> decode_as(const bytes& body, std::uint32_t version) {
   M what{};
   if (auto done = decode_body(body, version, what); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   return peer_message{std::move(what)};
 }
 

@@ -95,7 +95,7 @@ public:
     if (found == known_.end())
       return {};
     if (found->second.is_outlived(shown))
-      return tl::unexpected<failure>{copied_directory_of(who)};
+      return std::unexpected<failure>{copied_directory_of(who)};
     return judge(found->second.what, shown);
   }
 
@@ -348,11 +348,11 @@ private:
   [[nodiscard]] static expected<void> judge(const peer_record& known, const start_list& shown) {
     const auto how = compare(known.starts, shown);
     if (how == lineage::other || how == lineage::past)
-      return tl::unexpected<failure>{copied_directory_of(known.who)};
+      return std::unexpected<failure>{copied_directory_of(known.who)};
     if (!has_kept(known.starts, known.confirmed, shown))
-      return tl::unexpected<failure>{outdated_directory_of(known.who)};
+      return std::unexpected<failure>{outdated_directory_of(known.who)};
     if (known.is_void)
-      return tl::unexpected<failure>{copied_directory_of(known.who)};
+      return std::unexpected<failure>{copied_directory_of(known.who)};
     return {};
   }
 

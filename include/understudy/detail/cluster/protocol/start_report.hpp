@@ -110,7 +110,7 @@ enum class refusal_force : std::uint8_t {
   failure why;
   if (auto read = wire::decode_into(from.body.view(), "verdict", why.code, why.detail); !read)
     return read;
-  return why.code == errc::none ? expected<void>{} : tl::unexpected<failure>{std::move(why)};
+  return why.code == errc::none ? expected<void>{} : std::unexpected<failure>{std::move(why)};
 }
 
 [[nodiscard]] inline expected<peer_news> decode_peer_news(const frame& from) {

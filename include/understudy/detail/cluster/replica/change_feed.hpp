@@ -37,7 +37,7 @@ public:
   void ask(ask_replica&& query, log_index applied, instant now, outbox& out) {
     query.at_least = std::max(query.watch.from, log_index{1});
     if (end_ && query.at_least > history_.newest())
-      return out.tell(replica_answer{query.id, tl::unexpected{*end_}, applied});
+      return out.tell(replica_answer{query.id, std::unexpected{*end_}, applied});
     const auto wait = std::min(query.watch.wait, (query.until - now) / 2);
     if (query.at_least <= history_.newest() || wait <= interval{0}) {
       answer(query, applied, out);
@@ -70,7 +70,7 @@ public:
   void end(const failure& why, log_index applied, outbox& out) {
     end_ = why;
     waiting_.take_after(history_.newest(), [&](const ask_replica& q) {
-      out.tell(replica_answer{q.id, tl::unexpected{why}, applied});
+      out.tell(replica_answer{q.id, std::unexpected{why}, applied});
     });
   }
 

@@ -508,7 +508,7 @@ private:
   expected<bytes> carry_out(const configuration_ptr& c, const entry& e, outbox& out) {
     if (auto done = use_versions(*c); !done) {
       stop(e.index, done.error().detail, done.error().code == errc::machine_stopped, out);
-      return tl::unexpected{done.error()};
+      return std::unexpected{done.error()};
     }
     sessions_.follow(*c, e.stamp);
     cluster_ = c->cluster;
@@ -879,7 +879,7 @@ private:
 
   [[nodiscard]] expected<bytes> run_query(const ask_replica& query, bool wants_news) const {
     if (withheld_ || state_ == trust::lost)
-      return tl::unexpected{withheld_ ? *withheld_ : why_stopped()};
+      return std::unexpected{withheld_ ? *withheld_ : why_stopped()};
     const read_at at{at_.index, stamp_, cluster_};
     expected<bytes> result;
     if (query.kind == query_kind::barrier)
@@ -890,7 +890,7 @@ private:
           = wants_news ? machine_->answer_news(query.body, at) : machine_->answer(query.body, at);
     });
     if (why) // the state machine still runs, and a retry would throw again
-      return tl::unexpected{detail::partly_public(errc::rejected, "the query threw", ": " + *why)};
+      return std::unexpected{detail::partly_public(errc::rejected, "the query threw", ": " + *why)};
     return result;
   }
 
@@ -924,7 +924,7 @@ private:
   }
 
   void refuse(ticket id, failure why, outbox& out) const {
-    out.tell(replica_answer{id, tl::unexpected<failure>{std::move(why)}, at_.index});
+    out.tell(replica_answer{id, std::unexpected<failure>{std::move(why)}, at_.index});
   }
 
   void refuse_late(const ask_replica& query, outbox& out) const {

@@ -52,9 +52,9 @@ struct stored_reply {
     if (what == kind::applied)
       return reply;
     if (what == kind::refused)
-      return tl::unexpected{wire::decode_reason(errc::rejected, reply)};
+      return std::unexpected{wire::decode_reason(errc::rejected, reply)};
     if (refused())
-      return tl::unexpected{detail::old_texts::read_result(errc::rejected, reply.text())};
+      return std::unexpected{detail::old_texts::read_result(errc::rejected, reply.text())};
     if (what == kind::purged)
       return fail(errc::reply_purged);
     return fail(what == kind::too_large ? errc::reply_too_large : errc::not_applied);

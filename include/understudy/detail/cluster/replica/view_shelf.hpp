@@ -89,7 +89,7 @@ public:
     if (is_there())
       return newest_;
     if (is_refused())
-      return tl::unexpected{refusal_->why};
+      return std::unexpected{refusal_->why};
     if (!newest_)
       return fail_publicly(errc::timed_out,
                            "the state machine is busy, and has not made its first view");

@@ -132,7 +132,7 @@ namespace understudy::detail {
 [[nodiscard]] inline expected<void> check_build(const wire::detail::build_types& own,
                                                 std::uint32_t version, const configuration& in) {
   if (auto good = own.check(in.layout); !good)
-    return tl::unexpected{std::move(good.error())};
+    return std::unexpected{std::move(good.error())};
   if (auto good = check_numbers(own, in); !good)
     return good;
   if (!own.list || own.overrides || version <= in.machine_version)

@@ -191,14 +191,14 @@ namespace detail {
     return next; // a retry (B12)
   }
   if (auto good = acceptable_member(newcomer); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   if (may_have_departed(next, newcomer.id, what.since))
     return fail(errc::removed, label_of(next, newcomer.id, newcomer.name)
                                    + " may have left before: restart it to rejoin (M12)");
   if (auto good = knows_enough(next, newcomer.id, newcomer.machine_version, newcomer.name); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   if (auto good = knows_protocol(next, newcomer); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   if (next.members.size() >= members_limit)
     return fail(errc::overloaded,
                 "the roster is full with " + std::to_string(next.members.size()) + " members");
@@ -228,7 +228,7 @@ inline void set_pin(member& who, bool pinned, bool is_temporary) {
                                                      log_index) {
   auto who = subject(next, what.who);
   if (!who)
-    return tl::unexpected{who.error()};
+    return std::unexpected{who.error()};
   if (what.stopping) {
     (*who)->stopping = *what.stopping;
     return next;
@@ -247,7 +247,7 @@ inline void set_pin(member& who, bool pinned, bool is_temporary) {
 [[nodiscard]] inline expected<configuration> changed(configuration next,
                                                      const reinstate_member& what, log_index) {
   if (auto who = subject(next, what.who); !who)
-    return tl::unexpected{who.error()};
+    return std::unexpected{who.error()};
   const auto found = std::ranges::find(next.members, what.who, &member::id);
   if (found->status == standing::present)
     return next;
@@ -258,7 +258,7 @@ inline void set_pin(member& who, bool pinned, bool is_temporary) {
     return fail(errc::removed, label_of(next, what.who)
                                    + " is marked and has lost its vote: restart it to rejoin");
   if (auto good = knows_enough(next, what.who, found->machine_version); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   found->status = standing::present;
   set_pin(*found, false, false);
   std::rotate(found, found + 1, next.members.end());
@@ -269,7 +269,7 @@ inline void set_pin(member& who, bool pinned, bool is_temporary) {
                                                      log_index) {
   auto who = subject(next, what.who);
   if (!who)
-    return tl::unexpected{who.error()};
+    return std::unexpected{who.error()};
   if (!what.pinned && !what.is_temporary && !(*who)->durable && seats_need_directories(next))
     return fail(errc::invalid_option,
                 label_of(next, what.who)
@@ -293,7 +293,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 [[nodiscard]] inline expected<configuration> changed(configuration next, const drop_member& what,
                                                      log_index at) {
   if (auto who = subject(next, what.who); !who)
-    return tl::unexpected{who.error()};
+    return std::unexpected{who.error()};
   if (has_vote(next, what.who))
     return fail(errc::invalid_option,
                 label_of(next, what.who) + " still votes and cannot be dropped");
@@ -306,17 +306,17 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                                      log_index) {
   auto who = subject(next, what.who);
   if (!who)
-    return tl::unexpected{who.error()};
+    return std::unexpected{who.error()};
   (*who)->address = what.address;
   if (auto good = acceptable_member(**who); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   return next;
 }
 
 [[nodiscard]] inline expected<configuration> changed(configuration next, const set_rules& what,
                                                      log_index) {
   if (auto good = validate(what.rules); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   next.rules = what.rules;
   return next;
 }
@@ -325,7 +325,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                                      log_index at) {
   const auto rules = amended(next.rules, what.values);
   if (!rules)
-    return tl::unexpected{rules.error()};
+    return std::unexpected{rules.error()};
   return changed(std::move(next), set_rules{*rules}, at);
 }
 
@@ -333,22 +333,22 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                                      const declare_versions& what, log_index) {
   auto who = subject(next, what.who);
   if (!who)
-    return tl::unexpected{who.error()};
+    return std::unexpected{who.error()};
   if (what.protocol_version == declare_versions::of_layout)
     return layout_draft::is_one(what.layout.digest)
                ? with_drafts(next, **who, what.layout)
                : with_layout_vote(std::move(next), what.who, what.layout);
   if (auto good = knows_enough(next, what.who, what.machine_version); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   (*who)->protocol_version = what.protocol_version;
   if (std::exchange((*who)->machine_version, what.machine_version) != what.machine_version)
     std::erase_if(next.layout_votes, [&](const layout_vote& one) { // they are of the other version
       return one.who == what.who && one.is_draft();
     });
   if (auto good = acceptable_member(**who); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   if (auto good = knows_protocol(next, **who); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   return next;
 }
 
@@ -367,7 +367,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   if (what.version == next.machine_version)
     return next;
   if (auto good = check_drafts(next, what.version); !good)
-    return tl::unexpected{std::move(good.error())};
+    return std::unexpected{std::move(good.error())};
   next.layout_votes.clear(); // they lack the commands of the new version
   next.machine_version = what.version;
   return next;
@@ -407,9 +407,9 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
                                                      log_index) {
   auto who = subject(next, what.who);
   if (!who)
-    return tl::unexpected{who.error()};
+    return std::unexpected{who.error()};
   if (auto good = validate_zone(what.zone); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   (*who)->zone = what.zone;
   return next;
 }
@@ -418,7 +418,7 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 [[nodiscard]] inline expected<configuration> changed(configuration next,
                                                      const prefer_leader_zone& what, log_index) {
   if (auto good = validate_zone(what.zone); !good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   next.leader_zone = what.zone;
   return next;
 }
@@ -446,9 +446,9 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 [[nodiscard]] inline expected<configuration> apply(const configuration& base,
                                                    const roster_change& what, log_index at) {
   if (base.awaits_raise() && !detail::is_raise(what))
-    return tl::unexpected{awaited_raise(base)};
+    return std::unexpected{awaited_raise(base)};
   return std::visit([&](const auto& one) { return detail::changed(base, one, at); }, what)
-      .map(detail::pin_in_memory);
+      .transform(detail::pin_in_memory);
 }
 
 /// Returns `base` with a joint change to new voters (§6): J(old, new). A quorum is then a majority

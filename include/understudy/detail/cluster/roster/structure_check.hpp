@@ -66,9 +66,9 @@ inline void count_from_one(configuration& first, const wire::detail::build_types
     one.machine_version = first.machine_version;
 }
 
-[[nodiscard]] inline tl::unexpected<failure> wrong_number(const numbered_structure& one,
-                                                          const std::string& stored,
-                                                          const std::string& note = {}) {
+[[nodiscard]] inline std::unexpected<failure> wrong_number(const numbered_structure& one,
+                                                           const std::string& stored,
+                                                           const std::string& note = {}) {
   return fail(errc::version_unsupported,
               "this build would replay the entries of " + one.name
                   + " in another version: the cluster has used " + stored

@@ -42,7 +42,7 @@ namespace detail {
 [[nodiscard]] inline expected<stored_ballot> read_ballot(directory& in, std::string_view name) {
   const auto opened = open_headed(in, name, file_kind::ballot);
   if (!opened)
-    return tl::unexpected<failure>{opened.error()};
+    return std::unexpected<failure>{opened.error()};
   const auto& n = opened->header.numbers;
   return stored_ballot{.owner = opened->header.owner, .vote = {{n[1]}, {n[2]}}, .writes = n[0]};
 }
@@ -68,7 +68,7 @@ namespace detail {
   const auto& [a, b] = copies;
   if (a && b) {
     if (auto same = check_owner(b->owner, a->owner, std::string{ballot_names[1]}); !same)
-      return tl::unexpected<failure>{same.error()};
+      return std::unexpected<failure>{same.error()};
     return a->writes >= b->writes ? *a : *b;
   }
   if (a || b)
@@ -87,7 +87,7 @@ public:
       const auto image = to_bytes(detail::header_of(content));
       auto made = make_file(in, ballot_names[i], [&](file& f) { return f.write(0, image); });
       if (!made)
-        return tl::unexpected<failure>{made.error()};
+        return std::unexpected<failure>{made.error()};
       pair.files_[i] = std::move(*made);
     }
     return pair;
@@ -101,11 +101,11 @@ public:
     for (std::size_t i = 0; i < ballot_names.size(); ++i) {
       auto opened = in.open(ballot_names[i]);
       if (!opened)
-        return tl::unexpected<failure>{opened.error()};
+        return std::unexpected<failure>{opened.error()};
       pair.files_[i] = std::move(*opened);
     }
     if (auto done = pair.put(*pair.files_[1], content); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
     return pair;
   }
 

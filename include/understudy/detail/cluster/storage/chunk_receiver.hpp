@@ -61,7 +61,7 @@ private:
   expected<void> finish(const snapshot_key& announced, std::shared_ptr<const snapshot>& whole) {
     auto made = draft_->finish();
     if (!made)
-      return tl::unexpected<failure>{std::move(made.error())};
+      return std::unexpected<failure>{std::move(made.error())};
     if (made->key() != announced) // it must be sent again (D11)
       return fail(errc::undecodable, "it does not match its checksum");
     whole = std::make_shared<const snapshot>(std::move(*made));

@@ -122,7 +122,7 @@ public:
                                                                      std::string_view name) {
   const auto present = in.has(name);
   if (!present)
-    return tl::unexpected<failure>{present.error()};
+    return std::unexpected<failure>{present.error()};
   if (!*present)
     return nullptr;
   return in.open(name);

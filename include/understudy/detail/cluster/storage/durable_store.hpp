@@ -74,7 +74,7 @@ public:
   /// node has confirmed. Without that term, members would take the directory for an old copy.
   [[nodiscard]] expected<void> write(const store_write& what) {
     if (broken_)
-      return tl::unexpected<failure>{*broken_};
+      return std::unexpected<failure>{*broken_};
     if (what.commit) // may be lost, so a full disk is harmless
       if (auto done = log_.note_commit(*what.commit);
           !done && done.error().code != errc::storage_full)
@@ -113,7 +113,7 @@ public:
 
   [[nodiscard]] expected<void> sync() {
     if (broken_)
-      return tl::unexpected<failure>{*broken_};
+      return std::unexpected<failure>{*broken_};
     auto drained = drain();
     if (drained && !lost_)
       drained = log_.leave_reserve();
@@ -133,7 +133,7 @@ public:
   /// their space already.
   [[nodiscard]] expected<void> sync_ballot() {
     if (broken_)
-      return tl::unexpected<failure>{*broken_};
+      return std::unexpected<failure>{*broken_};
     if (vote_ && *vote_ != ballots_.content().vote)
       if (auto done = ballots_.write(*vote_); !done)
         return give_up(done);
@@ -210,7 +210,7 @@ public:
   /// Marks the files as those of a retired incarnation. Fails if the store is closed.
   [[nodiscard]] expected<void> retire(storage::retirement why = storage::retirement::departed) {
     if (!in_)
-      return tl::unexpected<failure>{*broken_};
+      return std::unexpected<failure>{*broken_};
     return storage::mark_retired(*in_, why);
   }
 
@@ -239,17 +239,17 @@ private:
                                              const storage::log_layout& layout,
                                              const load_hook& on_loading) {
     if (auto done = storage::archive_retired_files(*in); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
     auto found = storage::recover_store(*in, newcomer, on_loading, layout);
     if (!found)
-      return tl::unexpected<failure>{with_remedy(std::move(found.error()))};
+      return std::unexpected<failure>{with_remedy(std::move(found.error()))};
     const bool is_new = found->files.empty();
     const bool has_asides = found->files.asides > 0;
     auto parts = storage::restore_store(*in, std::move(*found), layout);
     if (!parts) {
       if (is_new)
         storage::undo_new(*in);
-      return tl::unexpected<failure>{parts.error()};
+      return std::unexpected<failure>{parts.error()};
     }
     durable_store made{std::move(in), std::move(*parts), layout};
     made.keeps_asides_ = has_asides; // a snapshot may take this node past the next purge
@@ -299,7 +299,7 @@ private:
     keeps_asides_ = false;
     for (const auto& name : asides())
       keeps_asides_ = name.empty() || !in_->remove_subdirectory(name) || keeps_asides_;
-    return log_.purge().map([&] { purges_ = false; });
+    return log_.purge().transform([&] { purges_ = false; });
   }
 
   /// Writes the waiting writes to the log, in order, until there is no more space.
@@ -352,10 +352,12 @@ private:
     const bool of_own_log = log_.holds(base.at);
     const auto staged = staging_->adopt(*in_, base, of_own_log);
     if (!staged)
-      return tl::unexpected<failure>{staged.error()};
+      return std::unexpected<failure>{staged.error()};
     expected<void> done;
     if (!*staged)
-      done = storage::write_snapshot(*in_, base, owner(), of_own_log).map([](const snapshot&) {});
+      done
+          = storage::write_snapshot(*in_, base, owner(), of_own_log).transform([](const snapshot&) {
+            });
     // The log contains all entries of the snapshot, so the log can stay if there is no space.
     if (!done && of_own_log && done.error().code == errc::storage_full) {
       left_out_ = base.at.index;

@@ -29,16 +29,16 @@ struct earlier_life {
                                                              store_wish wish) {
   auto opened = opener(wish);
   if (!opened)
-    return tl::unexpected<failure>{std::move(opened.error())};
+    return std::unexpected<failure>{std::move(opened.error())};
   auto found = opened->recover();
   if (!found)
-    return tl::unexpected<failure>{std::move(found.error())};
+    return std::unexpected<failure>{std::move(found.error())};
   const auto self = opened->identity();
   if (self == wish.newcomer || find_own_record(*found, self.id))
     return earlier_life{std::move(*opened), self, std::move(*found)};
   UNDERSTUDY_ASSERT(!wish.anew, "a new store has the identity of the newcomer");
   if (auto done = opened->close(); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   wish.anew = true;
   return open_incarnation(opener, wish);
 }

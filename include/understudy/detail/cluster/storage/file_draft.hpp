@@ -50,10 +50,10 @@ public:
     if (in_.lock().get() != &in || !exists_)
       return false;
     if (auto done = in.rename(name_, to); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
     exists_ = false;
     space_.reset();
-    return in.sync().map([] { return true; });
+    return in.sync().transform([] { return true; });
   }
 
   /// Returns the claim of the file, which ends with `rename`.
@@ -109,7 +109,7 @@ public:
         return content_->sync();
       }));
     if (!state_)
-      return tl::unexpected<failure>{state_.error()};
+      return std::unexpected<failure>{state_.error()};
     name_->space().end(true);
     return snapshot{.at = head_.at,
                     .stamp = head_.stamp,
@@ -123,7 +123,7 @@ private:
   expected<file*> open() {
     if (content_)
       return content_.get();
-    return name_->create().map([this](std::unique_ptr<file> made) {
+    return name_->create().transform([this](std::unique_ptr<file> made) {
       content_ = std::move(made);
       return content_.get();
     });

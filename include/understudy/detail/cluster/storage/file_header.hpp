@@ -169,18 +169,18 @@ struct headed_file {
   const auto path = in.path() + "/" + std::string{name};
   auto opened = in.open(name);
   if (!opened)
-    return tl::unexpected<failure>{opened.error()};
+    return std::unexpected<failure>{opened.error()};
   file_header::image at{};
   const auto got = (*opened)->read(0, at);
   if (!got)
-    return tl::unexpected<failure>{got.error()};
+    return std::unexpected<failure>{got.error()};
   if (*got != at.size())
     return fail(errc::storage_damaged, path + ": has " + std::to_string(*got)
                                            + " bytes, but its header needs "
                                            + std::to_string(at.size()));
   auto header = header_from(at, kind, path);
   if (!header)
-    return tl::unexpected<failure>{header.error()};
+    return std::unexpected<failure>{header.error()};
   return headed_file{std::move(*header), std::move(*opened)};
 }
 
@@ -192,7 +192,7 @@ struct headed_file {
     return opened;
   const auto path = in.path() + "/" + std::string{name};
   if (auto ours = check_owner(opened->header.owner, owner, path); !ours)
-    return tl::unexpected<failure>{ours.error()};
+    return std::unexpected<failure>{ours.error()};
   return opened;
 }
 

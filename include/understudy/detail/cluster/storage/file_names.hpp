@@ -167,7 +167,7 @@ namespace detail {
 [[nodiscard]] inline expected<survey> survey_of(directory& of) {
   const auto names = of.list();
   if (!names)
-    return tl::unexpected<failure>{names.error()};
+    return std::unexpected<failure>{names.error()};
   survey found;
   for (const auto& name : *names)
     if (!detail::enter(found, name))

@@ -124,7 +124,7 @@ template <class Read> [[nodiscard]] expected<void> decode_image(const snapshot& 
   wire::input_archive archive{source, static_cast<std::size_t>(from.size())};
   auto done = wire::read_all(archive, "image", read_state);
   if (source.error())
-    return tl::unexpected<failure>{*source.error()};
+    return std::unexpected<failure>{*source.error()};
   return done;
 }
 

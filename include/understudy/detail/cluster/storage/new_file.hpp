@@ -36,7 +36,7 @@ template <std::invocable<file&> Fill>
   if (done)
     return made;
   static_cast<void>(in.remove(unfinished)); // frees the space; only the first error is reported
-  return tl::unexpected<failure>{done.error()};
+  return std::unexpected<failure>{done.error()};
 }
 
 /// Durably gives a prepared file its final name, as the second step of `make_file`.
@@ -59,7 +59,7 @@ template <std::invocable<file&> Fill>
   if (!made)
     return made;
   if (auto done = name_file(in, name); !done)
-    return tl::unexpected<failure>{done.error()};
+    return std::unexpected<failure>{done.error()};
   return made;
 }
 

@@ -31,20 +31,20 @@ inline constexpr std::string_view peers_file = "aside-0/peers";
 [[nodiscard]] inline expected<bytes> peers_in(directory& in) {
   const auto opened = open_if_present(in, peers_file);
   if (!opened)
-    return tl::unexpected<failure>{opened.error()};
+    return std::unexpected<failure>{opened.error()};
   if (!*opened)
     return bytes{};
   constexpr std::size_t digest_bytes = sizeof(std::uint64_t);
   constexpr std::uint64_t bytes_max = std::uint64_t{64} << 20;
   const auto size = (*opened)->size();
   if (!size)
-    return tl::unexpected<failure>{size.error()};
+    return std::unexpected<failure>{size.error()};
   if (*size < digest_bytes || *size > bytes_max)
     return bytes{};
   std::vector<std::byte> all(static_cast<std::size_t>(*size));
   const auto got = (*opened)->read(0, all);
   if (!got)
-    return tl::unexpected<failure>{got.error()};
+    return std::unexpected<failure>{got.error()};
   const auto content = std::span<const std::byte>{all}.subspan(digest_bytes);
   const bool whole
       = *got == all.size() && get<std::uint64_t>(all.data()) == understudy::digest_of(content);
@@ -61,7 +61,7 @@ inline constexpr std::string_view peers_file = "aside-0/peers";
     auto done = into.write(0, digest);
     return done ? into.write(digest.size(), content.view()) : done;
   });
-  return made ? expected<void>{} : tl::unexpected<failure>{made.error()};
+  return made ? expected<void>{} : std::unexpected<failure>{made.error()};
 }
 
 } // namespace understudy::storage

@@ -67,7 +67,7 @@ public:
     record_reader reader{*content_, pieces_.salt(), start, start.offset + record_bytes(length)};
     const auto piece = reader.next();
     if (!piece)
-      return tl::unexpected<failure>{piece.error()};
+      return std::unexpected<failure>{piece.error()};
     if (!*piece || (*piece)->payload.size() != length)
       return fail(errc::storage_damaged, path_ + " at byte " + std::to_string(start.offset)
                                              + ": a piece of the image has changed on the disk");

@@ -59,8 +59,8 @@ template <class Call> auto patiently(Call call) {
 
 /// Converts an error of the operating system, with a text such as "write to d/synced: No space left
 /// on device". A shortage counts as a full disk, because it also passes and loses no data.
-[[nodiscard]] inline tl::unexpected<failure> system_failure(std::string_view call,
-                                                            const std::string& file, int number) {
+[[nodiscard]] inline std::unexpected<failure> system_failure(std::string_view call,
+                                                             const std::string& file, int number) {
   const bool full = number == ENOSPC || number == EDQUOT || is_shortage(number);
   return fail(full ? errc::storage_full : errc::storage_failed,
               std::string{call} + " " + file + ": " + std::generic_category().message(number));
@@ -68,8 +68,8 @@ template <class Call> auto patiently(Call call) {
 
 /// Converts the error of a sync to `storage_failed`, even if the disk is full. After a failed sync,
 /// data may already be lost (D4).
-[[nodiscard]] inline tl::unexpected<failure> sync_failure(const std::string& file, int number) {
-  return fail(errc::storage_failed, system_failure("sync", file, number).value().detail);
+[[nodiscard]] inline std::unexpected<failure> sync_failure(const std::string& file, int number) {
+  return fail(errc::storage_failed, system_failure("sync", file, number).error().detail);
 }
 
 #ifdef __linux__
@@ -244,11 +244,11 @@ private:
     return unknown ? path_ : std::filesystem::path{path_}.replace_filename(now.filename()).string();
   }
 
-  [[nodiscard]] tl::unexpected<failure> refused(std::string_view call, int number) const {
+  [[nodiscard]] std::unexpected<failure> refused(std::string_view call, int number) const {
     return detail::system_failure(call, current_path(), number);
   }
 
-  [[nodiscard]] tl::unexpected<failure> sync_refused(int number) const {
+  [[nodiscard]] std::unexpected<failure> sync_refused(int number) const {
     return detail::sync_failure(current_path(), number);
   }
 

@@ -47,7 +47,7 @@ public:
     if (room < record_header_bytes)
       return stop("too few bytes are left for a record");
     if (auto done = load(record_header_bytes); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
     if (held() < record_header_bytes)
       return stop("the file ends within a record");
     const auto* at = window_.view().data() + position_;
@@ -58,7 +58,7 @@ public:
       return stop("the record does not continue the previous record");
     const auto size = static_cast<std::size_t>(header.size_bytes());
     if (auto done = load(size); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
     if (held() < size)
       return stop("the file ends within a record");
     at = window_.view().data() + position_;
@@ -102,7 +102,7 @@ private:
     const auto storage = make_read_buffer(wanted);
     const auto got = from_->read(end_.offset, {storage.get(), wanted});
     if (!got)
-      return tl::unexpected<failure>{got.error()};
+      return std::unexpected<failure>{got.error()};
     window_ = bytes::adopt(storage, *got);
     position_ = 0;
     return {};
@@ -133,7 +133,7 @@ namespace detail {
   const auto storage = std::make_unique_for_overwrite<std::byte[]>(size);
   const auto got = from.read(offset + record_header_bytes, {storage.get(), size});
   if (!got)
-    return tl::unexpected<failure>{got.error()};
+    return std::unexpected<failure>{got.error()};
   return *got == size
          && payload_digest({storage.get(), size}, salt, offset) == header.payload_digest;
 }
@@ -159,7 +159,7 @@ namespace detail {
         = static_cast<std::size_t>(std::min<std::uint64_t>(window_bytes, limit - base));
     const auto got = from.read(base, {window.get(), wanted});
     if (!got)
-      return tl::unexpected<failure>{got.error()};
+      return std::unexpected<failure>{got.error()};
     const auto used = detail::is_blank({window.get(), *got}) ? 0 : *got;
     for (std::size_t at = 0; at + 8 <= used; at += 8) {
       const auto* here = window.get() + at;
@@ -172,7 +172,7 @@ namespace detail {
         continue;
       const auto genuine = detail::is_genuine(from, header, salt, base + at);
       if (!genuine)
-        return tl::unexpected<failure>{genuine.error()};
+        return std::unexpected<failure>{genuine.error()};
       if (*genuine)
         return log_tail::synced;
     }

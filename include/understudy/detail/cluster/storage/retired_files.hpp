@@ -23,7 +23,7 @@ namespace understudy::storage {
 [[nodiscard]] inline expected<void> archive_retired_files(directory& in) {
   const auto found = survey_of(in);
   if (!found)
-    return tl::unexpected<failure>{found.error()};
+    return std::unexpected<failure>{found.error()};
   if (!found->retired)
     return {};
   const auto target = "aside-" + std::to_string(found->asides) + "/";
@@ -43,7 +43,7 @@ namespace understudy::storage {
                                                  retirement why = retirement::departed) {
   const auto found = survey_of(in);
   if (!found)
-    return tl::unexpected<failure>{found.error()};
+    return std::unexpected<failure>{found.error()};
   if (found->empty())
     return {};
   const auto target = "aside-" + std::to_string(found->asides + (found->retired ? 0 : 1));
@@ -53,12 +53,12 @@ namespace understudy::storage {
   if (why == retirement::refused) {
     const auto name = target + '/' + std::string{refused_name};
     if (auto made = make_file(in, name, [](file&) { return expected<void>{}; }); !made)
-      return tl::unexpected<failure>{made.error()};
+      return std::unexpected<failure>{made.error()};
   }
   if (found->retired)
     return {};
   if (auto made = in.create(retired_name); !made)
-    return tl::unexpected<failure>{made.error()};
+    return std::unexpected<failure>{made.error()};
   return in.sync();
 }
 

@@ -107,7 +107,7 @@ private:
       for (record_reader reader{*in, salt, start, end}; reader.end().offset < end;) {
         const auto next = reader.next();
         if (!next)
-          return tl::unexpected<failure>{next.error()};
+          return std::unexpected<failure>{next.error()};
         if (!*next)
           return damaged(reader.end().offset);
         all.resize(std::min<std::size_t>(all.size(), lowest_index_in(**next) - first));
@@ -125,7 +125,7 @@ private:
       return all;
     }
 
-    [[nodiscard]] tl::unexpected<failure> damaged(std::uint64_t offset) const {
+    [[nodiscard]] std::unexpected<failure> damaged(std::uint64_t offset) const {
       return fail(errc::storage_damaged, to_string(name) + " at byte " + std::to_string(offset)
                                              + ": the log has changed on the disk");
     }

@@ -70,7 +70,7 @@ struct open_segment {
     return f.write(image.size(), first);
   });
   if (!made)
-    return tl::unexpected<failure>{made.error()};
+    return std::unexpected<failure>{made.error()};
   return open_segment{.header = header, .salt = digest_in(image), .content = std::move(*made)};
 }
 
@@ -81,13 +81,13 @@ struct open_segment {
     for (std::uint64_t at = 0;; at += piece.size()) {
       const auto got = segment.content->read(at, piece);
       if (!got)
-        return tl::unexpected<failure>{got.error()};
+        return std::unexpected<failure>{got.error()};
       if (auto done = f.write(at, {piece.data(), *got}); !done || *got < piece.size())
         return done;
     }
   });
   if (!made)
-    return tl::unexpected<failure>{made.error()};
+    return std::unexpected<failure>{made.error()};
   segment.content = std::move(*made);
   return {};
 }
@@ -97,7 +97,7 @@ struct open_segment {
 open_segment_named(directory& in, const segment_name& name, const file_owner& owner) {
   auto found = open_headed(in, to_string(name), file_kind::segment, owner);
   if (!found)
-    return tl::unexpected<failure>{found.error()};
+    return std::unexpected<failure>{found.error()};
   const auto& n = found->header.numbers;
   open_segment segment{.header = {.owner = found->header.owner,
                                   .sequence = n[0],

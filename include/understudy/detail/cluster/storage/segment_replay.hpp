@@ -47,10 +47,10 @@ struct replayed_segments {
 
 namespace detail {
 
-[[nodiscard]] inline tl::unexpected<failure> damaged_at(const directory& in,
-                                                        const segment_name& segment,
-                                                        std::uint64_t offset,
-                                                        const std::string& why) {
+[[nodiscard]] inline std::unexpected<failure> damaged_at(const directory& in,
+                                                         const segment_name& segment,
+                                                         std::uint64_t offset,
+                                                         const std::string& why) {
   return fail(errc::storage_damaged, in.path() + "/" + to_string(segment) + " at byte "
                                          + std::to_string(offset) + ": " + why);
 }
@@ -105,7 +105,7 @@ public:
         break;
       auto segment = open_segment_named(*in_, *name, owner_);
       if (!segment)
-        return tl::unexpected<failure>{segment.error()};
+        return std::unexpected<failure>{segment.error()};
       segment->content.reset(); // closed, because a process can open only a limited number of files
       opened.push_back(std::move(*segment));
       if (opened.back().header.restarts) {
@@ -147,7 +147,7 @@ public:
                             + " had been synced, too");
     const auto size = reopen(segment);
     if (!size)
-      return tl::unexpected<failure>{size.error()};
+      return std::unexpected<failure>{size.error()};
     sync_tracker tracker{{segment.first_record(), found_.log.last()}};
     record_reader reader{*segment.content, segment.salt, segment.first_record(), *size};
     if (auto done = read_records(reader, segment, &tracker); !done)
@@ -171,7 +171,7 @@ private:
       const record_boundary start{reader.end(), found_.log.last()};
       auto next = reader.next();
       if (!next)
-        return tl::unexpected<failure>{next.error()};
+        return std::unexpected<failure>{next.error()};
       if (!*next)
         return {};
       if (auto done = found_.log.apply(**next); !done)
@@ -189,7 +189,7 @@ private:
   expected<std::uint64_t> reopen(open_segment& segment) {
     auto opened = in_->open(to_string(segment.header.name()));
     if (!opened)
-      return tl::unexpected<failure>{opened.error()};
+      return std::unexpected<failure>{opened.error()};
     segment.content = std::move(*opened);
     return segment.content->size();
   }
@@ -199,7 +199,7 @@ private:
     const auto name = segment.header.name();
     const auto size = reopen(segment);
     if (!size)
-      return tl::unexpected<failure>{size.error()};
+      return std::unexpected<failure>{size.error()};
     record_reader reader{*segment.content, segment.salt, segment.first_record(),
                          std::min(end.offset, *size)};
     if (auto done = read_records(reader, segment, nullptr); !done)
@@ -229,7 +229,7 @@ private:
                         "the log differs from the one that had been synced up to here");
     const auto behind = look_behind(*segment.content, segment.salt, end.offset, size);
     if (!behind)
-      return tl::unexpected<failure>{behind.error()};
+      return std::unexpected<failure>{behind.error()};
     if (*behind == log_tail::synced)
       return damaged_at(*in_, segment.header.name(), end.offset,
                         why + "; a later record shows that this place had been synced");
@@ -257,11 +257,11 @@ replay_segments(directory& in, const std::vector<segment_name>& names, const fil
                 run_index runs = run_index{}) {
   detail::segment_pass pass{in, owner, base, meter, std::move(runs)};
   if (auto done = pass.choose(names); !done)
-    return tl::unexpected<failure>{done.error()};
+    return std::unexpected<failure>{done.error()};
   if (auto done = pass.read_all(); !done)
-    return tl::unexpected<failure>{done.error()};
+    return std::unexpected<failure>{done.error()};
   if (auto done = pass.read_last(mark); !done)
-    return tl::unexpected<failure>{done.error()};
+    return std::unexpected<failure>{done.error()};
   return pass.take();
 }
 

@@ -64,7 +64,7 @@ public:
   [[nodiscard]] expected<void> resume(replayed_segments&& found, term_runs terms) {
     const auto size = found.current.content->size();
     if (!size)
-      return tl::unexpected<failure>{size.error()};
+      return std::unexpected<failure>{size.error()};
     for (const auto& header : found.used) {
       if (!segments_.empty())
         segments_.back().bytes = header.previous.offset;
@@ -359,7 +359,7 @@ private:
     const auto allowed = next_size(least, size > 0);
     is_short_ = keeps_space(); // until the segment exists
     if (!allowed)
-      return tl::unexpected<failure>{allowed.error()};
+      return std::unexpected<failure>{allowed.error()};
     auto bytes = allowed->bytes;
     auto made = create_segment(*in_, next, bytes, first.view());
     // A node that restarts or receives a snapshot on a full disk needs no space to grow yet.
@@ -368,7 +368,7 @@ private:
     if (!made && space_)
       space_->doubt();
     if (!made)
-      return tl::unexpected<failure>{made.error()};
+      return std::unexpected<failure>{made.error()};
     current_ = std::move(*made);
     current_bytes_ = bytes;
     reserve_bytes_ = allowed->reserve;

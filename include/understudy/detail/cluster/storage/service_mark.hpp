@@ -26,7 +26,7 @@ inline constexpr std::string_view service_file = "aside-0/service";
 [[nodiscard]] inline expected<void> make_side_directory(directory& in) {
   const auto names = in.list();
   if (!names)
-    return tl::unexpected<failure>{names.error()};
+    return std::unexpected<failure>{names.error()};
   if (std::ranges::find(*names, std::string{service_directory} + "/") != names->end())
     return {};
   return in.make_subdirectory(service_directory);
@@ -36,13 +36,13 @@ inline constexpr std::string_view service_file = "aside-0/service";
 [[nodiscard]] inline expected<std::string> service_in(directory& in) {
   const auto opened = open_if_present(in, service_file);
   if (!opened)
-    return tl::unexpected<failure>{opened.error()};
+    return std::unexpected<failure>{opened.error()};
   if (!*opened)
     return std::string{};
   std::string name(service_name_bytes_max, '\0');
   const auto size = (*opened)->read(0, std::as_writable_bytes(std::span{name}));
   if (!size)
-    return tl::unexpected<failure>{size.error()};
+    return std::unexpected<failure>{size.error()};
   name.resize(*size);
   return name;
 }
@@ -53,7 +53,7 @@ inline constexpr std::string_view service_file = "aside-0/service";
     return {};
   const auto found = service_in(in);
   if (!found)
-    return tl::unexpected<failure>{found.error()};
+    return std::unexpected<failure>{found.error()};
   if (found->empty() || *found == service)
     return {};
   return fail(errc::service_mismatch,
@@ -68,14 +68,14 @@ inline constexpr std::string_view service_file = "aside-0/service";
     return {};
   const auto found = service_in(in);
   if (!found)
-    return tl::unexpected<failure>{found.error()};
+    return std::unexpected<failure>{found.error()};
   if (!found->empty())
     return {};
   const auto write = [&](file& into) { return into.write(0, std::as_bytes(std::span{service})); };
   auto done = make_side_directory(in);
   if (done)
     if (auto made = make_file(in, service_file, write); !made)
-      done = tl::unexpected<failure>{made.error()};
+      done = std::unexpected<failure>{made.error()};
   return done || done.error().code == errc::storage_full ? expected<void>{} : done;
 }
 

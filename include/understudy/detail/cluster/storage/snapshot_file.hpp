@@ -42,10 +42,10 @@ namespace understudy::storage {
     const auto open = [&] { return &to; };
     return s.read_all([&](const bytes& piece) { return records.append(piece.view(), open); })
         .and_then([&] { return records.finish(to); })
-        .map([&](piece_table all) { pieces = std::move(all); });
+        .transform([&](piece_table all) { pieces = std::move(all); });
   });
   if (!made)
-    return tl::unexpected<failure>{made.error()};
+    return std::unexpected<failure>{made.error()};
   auto image = std::make_shared<piece_file>(std::move(*made), pieces, in.path() + "/" + name);
   return snapshot{s.at, s.stamp, s.members, {}, records.digest(), std::move(image)};
 }
@@ -75,7 +75,7 @@ public:
   [[nodiscard]] expected<void> read(file& from, load_meter& meter) {
     const auto size = from.size();
     if (!size)
-      return tl::unexpected<failure>{size.error()};
+      return std::unexpected<failure>{size.error()};
     if (size_ > *size)
       return damaged("has " + std::to_string(*size) + " bytes, but its image needs "
                      + std::to_string(size_));
@@ -84,7 +84,7 @@ public:
       const auto start = reader.end();
       const auto next = reader.next();
       if (!next)
-        return tl::unexpected<failure>{next.error()};
+        return std::unexpected<failure>{next.error()};
       if (!*next)
         return damaged("at byte " + std::to_string(start.offset) + ": "
                        + (reader.why().empty() ? "zeros instead of a record" : reader.why()));
@@ -107,7 +107,7 @@ public:
     return std::move(result_);
   }
 
-  [[nodiscard]] tl::unexpected<failure> damaged(const std::string& why) const {
+  [[nodiscard]] std::unexpected<failure> damaged(const std::string& why) const {
     return fail(errc::storage_damaged, path_ + ": " + why);
   }
 
@@ -144,14 +144,14 @@ read_snapshot(directory& in, log_position at, const file_owner& owner, load_mete
   const auto name = snapshot_name(at);
   auto opened = open_headed(in, name, file_kind::snapshot, owner);
   if (!opened)
-    return tl::unexpected<failure>{opened.error()};
+    return std::unexpected<failure>{opened.error()};
   const auto& numbers = opened->header.numbers;
   detail::snapshot_assembly assembly{opened->header, in.path() + "/" + name};
   if (numbers[0] != at.index.value || numbers[1] != at.term.value)
     return assembly.damaged("the header and the file name differ in index or term");
   return assembly.read(*opened->content, meter)
       .and_then([&] { return assembly.finish(std::move(opened->content)); })
-      .map([&](snapshot s) {
+      .transform([&](snapshot s) {
         return stored_snapshot{std::make_shared<const snapshot>(std::move(s)), numbers[6] != 0};
       });
 }

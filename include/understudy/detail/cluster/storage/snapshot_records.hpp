@@ -66,7 +66,7 @@ public:
         continue;
       const expected<file*> to = open();
       if (!to)
-        return tl::unexpected<failure>{to.error()};
+        return std::unexpected<failure>{to.error()};
       if (auto done = flush(**to).and_then([&] { return (*to)->sync(); }); !done)
         return done;
     }
@@ -81,7 +81,7 @@ public:
     actual.numbers[4] = pieces_.image_bytes();
     actual.numbers[5] = digest();
     if (auto done = flush(to).and_then([&] { return to.write(0, to_bytes(actual)); }); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
     if (actual == header_)
       return std::move(pieces_);
     return chain_to(piece_table{digest_of(actual)}, to);
@@ -113,14 +113,14 @@ private:
     for (auto again = batch_for(actual); again.end().offset < batch_.end().offset; again.clear()) {
       const auto next = reader.next();
       if (!next)
-        return tl::unexpected<failure>{next.error()};
+        return std::unexpected<failure>{next.error()};
       if (!*next)
         return fail(errc::storage_failed, "the disk has changed a new snapshot: " + reader.why());
       if ((*next)->kind == record_kind::piece)
         actual.add(again.end(), (*next)->payload.size());
       again.add((*next)->kind, 0, (*next)->payload.view());
       if (auto done = in.write((*next)->offset, again.view().first(record_header_bytes)); !done)
-        return tl::unexpected<failure>{done.error()};
+        return std::unexpected<failure>{done.error()};
     }
     return actual;
   }

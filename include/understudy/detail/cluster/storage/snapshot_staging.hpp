@@ -47,7 +47,7 @@ public:
     const auto draft = begin({s.at, s.stamp, s.members, true});
     return s.read_all([&](const bytes& piece) { return draft->append(piece.view()); })
         .and_then([&] { return draft->finish(); })
-        .map([&](snapshot made) { exchange(std::move(made)); });
+        .transform([&](snapshot made) { exchange(std::move(made)); });
   }
 
   /// Durably gives `s` its final name in `in`, if it was drafted or staged. Returns true if it was.

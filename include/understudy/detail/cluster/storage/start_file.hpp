@@ -52,7 +52,7 @@ start_at(file& in, const node_identity& who, std::uint64_t offset) {
   file_header::image image{};
   const auto got = in.read(offset, image);
   if (!got)
-    return tl::unexpected<failure>{got.error()};
+    return std::unexpected<failure>{got.error()};
   if (*got != image.size())
     return std::nullopt;
   const auto found = header_from(image, file_kind::start, std::string{starts_file});
@@ -67,7 +67,7 @@ start_at(file& in, const node_identity& who, std::uint64_t offset) {
   if (auto opened = open_if_present(in, starts_file); !opened || *opened)
     return opened;
   if (auto done = make_side_directory(in); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   return make_file(in, starts_file, [](file& made) {
     return made.allocate(start_list::listed_max * start_spacing);
   });
@@ -79,14 +79,14 @@ start_at(file& in, const node_identity& who, std::uint64_t offset) {
 [[nodiscard]] inline expected<start_list> starts_in(directory& in, const node_identity& who) {
   const auto opened = open_if_present(in, starts_file);
   if (!opened)
-    return tl::unexpected<failure>{opened.error()};
+    return std::unexpected<failure>{opened.error()};
   if (!*opened)
     return start_list{};
   std::vector<detail::listed_start> found;
   for (std::uint64_t ordinal = 0; ordinal < start_list::listed_max; ++ordinal) {
     const auto read = detail::start_at(**opened, who, detail::offset_of_start(ordinal));
     if (!read)
-      return tl::unexpected<failure>{read.error()};
+      return std::unexpected<failure>{read.error()};
     if (const auto& one = *read)
       found.push_back(*one);
   }
@@ -105,7 +105,7 @@ start_at(file& in, const node_identity& who, std::uint64_t offset) {
                                                        const start_list& all) {
   auto opened = detail::open_starts(in);
   if (!opened)
-    return tl::unexpected<failure>{std::move(opened.error())};
+    return std::unexpected<failure>{std::move(opened.error())};
   const auto ordinal = all.count() - 1;
   const auto& [number, found] = all.listed.back();
   const file_header header{

@@ -36,23 +36,23 @@ namespace storage {
   return [path = std::move(path), layout](const store_wish& wish) -> expected<any_store> {
     auto held = posix_directory::open(path, access::hold);
     if (!held)
-      return tl::unexpected<failure>{std::move(held.error())};
+      return std::unexpected<failure>{std::move(held.error())};
     if (auto good = check_service(**held, wish.service); !good)
-      return tl::unexpected<failure>{std::move(good.error())};
+      return std::unexpected<failure>{std::move(good.error())};
     if (wish.anew)
       if (auto done = archive_files(**held); !done)
-        return tl::unexpected<failure>{std::move(done.error())};
+        return std::unexpected<failure>{std::move(done.error())};
     auto store = durable_store::open(
         std::move(*held), {.node = wish.newcomer.id, .start = wish.newcomer.start},
         {layout.segment_bytes, wish.seed, layout.streams}, wish.on_loading);
     if (!store)
-      return tl::unexpected<failure>{std::move(store.error())};
+      return std::unexpected<failure>{std::move(store.error())};
     const auto in = posix_directory::open(path, access::look);
     if (!in)
-      return tl::unexpected<failure>{in.error()};
+      return std::unexpected<failure>{in.error()};
     // Marks the directory last, so that it stays unchanged if the store cannot be opened.
     if (auto marked = mark_service(**in, wish.service); !marked)
-      return tl::unexpected<failure>{std::move(marked.error())};
+      return std::unexpected<failure>{std::move(marked.error())};
     return any_store{std::move(*store), newest_snapshot_time(**in)};
   };
 }

@@ -20,8 +20,8 @@ public:
   void on(read_stored& m, instant, outbox& out) {
     stored_read result{.id = m.id};
     const auto done
-        = m.image ? m.image->read(m.offset).map([&](bytes b) { result.piece = std::move(b); })
-                  : m.run.read().map([&](auto all) { result.entries = std::move(all); });
+        = m.image ? m.image->read(m.offset).transform([&](bytes b) { result.piece = std::move(b); })
+                  : m.run.read().transform([&](auto all) { result.entries = std::move(all); });
     if (done)
       out.tell(std::move(result));
     else

@@ -71,7 +71,7 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
       why = read.error();
   }
   if (why)
-    return tl::unexpected<failure>{*why};
+    return std::unexpected<failure>{*why};
   return stored_snapshot{};
 }
 
@@ -127,7 +127,7 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
                                                          const log_layout& layout = {}) {
   auto files = survey_of(in);
   if (!files)
-    return tl::unexpected<failure>{files.error()};
+    return std::unexpected<failure>{files.error()};
   if (files->empty())
     return detail::new_store(std::move(*files), newcomer);
   const auto copies = read_ballots(in);
@@ -139,24 +139,24 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
       if (files->ballots[i] && !copies[i]
           && (copies[i].error().code == errc::storage_failed
               || copies[i].error().code == errc::storage_full))
-        return tl::unexpected<failure>{copies[i].error()};
-    return tl::unexpected<failure>{newest.error()};
+        return std::unexpected<failure>{copies[i].error()};
+    return std::unexpected<failure>{newest.error()};
   }
   const auto& owner = newest->owner;
   load_meter meter{on_loading, on_loading ? detail::data_bytes_in(in, *files) : 0};
   auto base = detail::newest_snapshot(in, *files, owner, meter);
   if (!base)
-    return tl::unexpected<failure>{base.error()};
+    return std::unexpected<failure>{base.error()};
   if (base->content && !layout.streams) {
     auto loaded = base->content->loaded();
     if (!loaded)
-      return tl::unexpected<failure>{loaded.error()};
+      return std::unexpected<failure>{loaded.error()};
     base->content = std::make_shared<const snapshot>(std::move(*loaded));
   }
   const auto at = base->content ? base->content->at : log_position{};
   const auto synced = synced_mark::read(in, owner);
   if (!synced)
-    return tl::unexpected<failure>{synced.error()};
+    return std::unexpected<failure>{synced.error()};
   const auto& mark = *synced;
   if (mark && files->segments.empty())
     return fail(errc::storage_damaged, in.path()
@@ -165,7 +165,7 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
                                            + std::to_string(mark->last.value));
   auto segments = replay_segments(in, files->segments, owner, at, mark, meter, layout.runs());
   if (!segments)
-    return tl::unexpected<failure>{segments.error()};
+    return std::unexpected<failure>{segments.error()};
   meter.finish();
   const bool marked
       = mark && (segments->used.empty() || segments->used.back().sequence <= mark->segment);
@@ -176,7 +176,7 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
                     .segments = std::move(*segments),
                     .marked = marked};
   if (auto done = detail::check_joint(in, found); !done)
-    return tl::unexpected<failure>{done.error()};
+    return std::unexpected<failure>{done.error()};
   return found;
 }
 
@@ -209,14 +209,14 @@ namespace detail {
   if (needs_base(found)) {
     auto copy = write_snapshot(in, *base, found.ballots.owner, of_own_log);
     if (!copy)
-      return tl::unexpected<failure>{copy.error()};
+      return std::unexpected<failure>{copy.error()};
     if (base->file) // frees the space of the replaced file
       base = std::make_shared<const snapshot>(std::move(*copy));
   }
   if (found.marked || !found.segments.current.content)
     return {};
   const auto replaced = found.segments.current.content;
-  return recreate(in, found.segments.current).map([&] {
+  return recreate(in, found.segments.current).transform([&] {
     found.segments.runs.replace(replaced, found.segments.current.content);
   });
 }
@@ -247,7 +247,7 @@ namespace detail {
                                                          recovered_state& recovered) {
   auto mark = synced_mark::open(in, found.files.mark, found.ballots.owner);
   if (!mark)
-    return tl::unexpected<failure>{mark.error()};
+    return std::unexpected<failure>{mark.error()};
   recovered.commit = mark->commit();
   segmented_log log{in, found.ballots.owner, layout, std::move(*mark)};
   const auto base = found.base.content ? found.base.content->at : log_position{};
@@ -261,10 +261,10 @@ namespace detail {
   }
   if (found.segments.current.content)
     if (auto done = log.resume(std::move(found.segments), std::move(terms)); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
   if (!follows && found.base.content)
     if (auto done = log.restart(base); !done)
-      return tl::unexpected<failure>{done.error()};
+      return std::unexpected<failure>{done.error()};
   return log;
 }
 
@@ -275,15 +275,15 @@ namespace detail {
 [[nodiscard]] inline expected<restored_store> restore_store(directory& in, found_store found,
                                                             const log_layout& layout) {
   if (auto done = detail::clean_up(in, found); !done)
-    return tl::unexpected<failure>{done.error()};
+    return std::unexpected<failure>{done.error()};
   auto ballots = found.ballots_agree && found.marked ? ballot_pair::open(in, found.ballots)
                                                      : ballot_pair::restore(in, found.ballots);
   if (!ballots)
-    return tl::unexpected<failure>{ballots.error()};
+    return std::unexpected<failure>{ballots.error()};
   recovered_state recovered{.vote = found.ballots.vote, .base = found.base.content};
   auto log = detail::restore_log(in, found, layout, recovered);
   if (!log)
-    return tl::unexpected<failure>{log.error()};
+    return std::unexpected<failure>{log.error()};
   return restored_store{
       .ballots = std::move(*ballots), .log = std::move(*log), .recovered = std::move(recovered)};
 }

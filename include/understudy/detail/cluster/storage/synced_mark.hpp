@@ -46,10 +46,10 @@ public:
                                                                      const file_owner& owner) {
     const auto opened = open_if_present(in, mark_name);
     if (!opened)
-      return tl::unexpected<failure>{opened.error()};
+      return std::unexpected<failure>{opened.error()};
     if (!*opened)
       return std::nullopt;
-    return newest(**opened, owner).map([](const recorded& last) { return last.at; });
+    return newest(**opened, owner).transform([](const recorded& last) { return last.at; });
   }
 
   /// Opens the file if it `exists`, and creates it otherwise.
@@ -57,16 +57,16 @@ public:
                                                   const file_owner& owner) {
     auto opened = exists ? in.open(mark_name) : in.create(mark_name);
     if (!opened)
-      return tl::unexpected<failure>{opened.error()};
+      return std::unexpected<failure>{opened.error()};
     // Reserves the space now, so that recording works on a full disk. A full XFS refuses even to
     // allocate the space that a file has.
     if (const auto size = offsets.back() + file_header::size_bytes;
         (*opened)->size().value_or(0) < size)
       if (auto done = (*opened)->allocate(size); !done)
-        return tl::unexpected<failure>{done.error()};
+        return std::unexpected<failure>{done.error()};
     const auto last = newest(**opened, owner);
     if (!last)
-      return tl::unexpected<failure>{last.error()};
+      return std::unexpected<failure>{last.error()};
     return synced_mark{std::move(*opened), *last};
   }
 
@@ -112,7 +112,7 @@ private:
       file_header::image image{};
       const auto got = from.read(offsets[i], image);
       if (!got)
-        return tl::unexpected<failure>{got.error()};
+        return std::unexpected<failure>{got.error()};
       const auto found = *got == image.size() ? position_in(image, owner) : std::nullopt;
       if (found && (!best.at || is_behind(*best.at, *found)))
         best = {found, i};

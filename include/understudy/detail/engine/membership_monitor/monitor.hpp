@@ -275,7 +275,7 @@ public:
 
   void on(local_order& what, instant now, outbox& out) {
     if (start_.state() == membership::failed)
-      out.tell(order_done{what.id, tl::unexpected{start_.reason()}});
+      out.tell(order_done{what.id, std::unexpected{start_.reason()}});
     else if (leaver_.step() == leave_step::ended)
       out.tell(order_done{what.id, fail(errc::stopped, "this node has stopped: use another node")});
     else

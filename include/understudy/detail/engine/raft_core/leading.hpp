@@ -113,12 +113,12 @@ public:
       return out.tell(change_taken{m.id, fail_publicly(errc::busy, "the successor is not ready")});
     auto next = apply(*base.content, m.what, at);
     if (!next)
-      return out.tell(change_taken{m.id, tl::unexpected{next.error()}});
+      return out.tell(change_taken{m.id, std::unexpected{next.error()}});
     if (*next == *base.content) // a retry of a change that is already in the log
       return out.tell(change_taken{m.id, base.index});
     // Each replica writes a snapshot for a new version, and stops if that throws.
     if (next->machine_version != base.content->machine_version && state.why_no_snapshot)
-      return out.tell(change_taken{m.id, tl::unexpected{*state.why_no_snapshot}});
+      return out.tell(change_taken{m.id, std::unexpected{*state.why_no_snapshot}});
     replacement_ = replacement_in(m, *base.content, at);
     put_in_force(std::move(*next), state, now);
     out.tell(change_taken{m.id, at, replacement_.has_value()});
@@ -127,7 +127,7 @@ public:
   void on(const change_voters& m, core_state& state, instant now, outbox& out) {
     auto next = joint_for(m, state, now);
     if (!next)
-      return out.tell(change_taken{m.id, tl::unexpected{next.error()}});
+      return out.tell(change_taken{m.id, std::unexpected{next.error()}});
     replacement_.reset();
     const auto at = state.log.last().index.next();
     put_in_force(std::move(*next), state, now);

@@ -97,7 +97,7 @@ public:
     count_refused(c, why.code);
     const auto retry_after = why.code == errc::overloaded ? options_.retry_after : interval{0};
     ended_.push_back(
-        {c.from.peer(), c.caller, tl::unexpected{std::move(why)}, retry_after, false, false});
+        {c.from.peer(), c.caller, std::unexpected{std::move(why)}, retry_after, false, false});
   }
   void refuse(const call& c, errc code, std::string public_text, member_id leader = {}) {
     refuse(c, public_failure(code, std::move(public_text), leader));
@@ -284,7 +284,7 @@ public:
     switch (step) {
     case next_step::answer:
       if (c->refusal && code == errc::not_applied)
-        result = tl::unexpected{*c->refusal};
+        result = std::unexpected{*c->refusal};
       if (code == errc::reply_too_large && !is_write(c->body))
         result.error().code = errc::too_large; // a query has applied nothing
       return close(id, std::move(result), retry_after);
@@ -305,7 +305,7 @@ public:
         c->refusal = std::make_shared<const failure>(std::move(result.error()));
       return hold(id);
     case next_step::give_up:
-      return close(id, tl::unexpected{in_doubt_after(std::move(result.error()))});
+      return close(id, std::unexpected{in_doubt_after(std::move(result.error()))});
     }
   }
 
@@ -403,7 +403,7 @@ public:
       if (auto why = flow_.on_due(id, *c, has_leader, now))
         shed(id, std::move(*why));
       else if (now >= c->deadline)
-        close(id, tl::unexpected{why_expired(*c, now)});
+        close(id, std::unexpected{why_expired(*c, now)});
       else if (c->phase == call_phase::sent)
         lose_attempt(id, errc::timed_out);
       else
@@ -455,7 +455,7 @@ public:
       if (const auto* c = calls_.find(id)) // closing an earlier call may have closed this call
         close(id, in_doubt(*c) ? fail_publicly(errc::outcome_unknown,
                                                "the call was closed with its request in flight")
-                               : tl::unexpected{why});
+                               : std::unexpected{why});
     forget_closed();
   }
 
@@ -515,13 +515,13 @@ private:
   /// Closes a command for a burst. Its pause tells a peer that `busy` comes from a healthy node.
   void shed(ticket id, failure why) {
     const auto pause = why.code == errc::busy ? options_.retry_after : interval{0};
-    close(id, tl::unexpected{std::move(why)}, pause);
+    close(id, std::unexpected{std::move(why)}, pause);
   }
 
   /// Fails all commands that wait for a session or a number.
   void fail_waiting(const failure& why) {
     for (const auto id : calls_.select(needs_number))
-      close(id, tl::unexpected{why});
+      close(id, std::unexpected{why});
     flow_.forget_closed(calls_);
   }
 

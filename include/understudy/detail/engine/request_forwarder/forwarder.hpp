@@ -155,8 +155,8 @@ public:
   void on(proposed& m, instant now, outbox&) {
     serving_.on(m, [&](ticket id, const failure& why) {
       for (const auto copy : copies_.take_refused(id))
-        calls_.end_attempt(copy, tl::unexpected{why}, interval{0}, now);
-      calls_.end_attempt(id, tl::unexpected{why}, interval{0}, now);
+        calls_.end_attempt(copy, std::unexpected{why}, interval{0}, now);
+      calls_.end_attempt(id, std::unexpected{why}, interval{0}, now);
     });
   }
 
@@ -179,7 +179,7 @@ public:
 
   void on(applied_outcomes& m, instant now, outbox&) {
     const auto done = [&](ticket id, outcome& o) {
-      auto result = std::move(o.result).map([&](bytes body) {
+      auto result = std::move(o.result).transform([&](bytes body) {
         const auto index = o.applied_by == log_index{} ? o.index : o.applied_by;
         return reply{.body = std::move(body), .index = index, .copies = m.copies};
       });
@@ -201,7 +201,7 @@ public:
       return reads_.end(calls_, *c, m, view(), out);
     const auto& asked = std::get<query>(c->body);
     if (asked.consistency == consistency::linearizable) {
-      calls_.end_attempt(m.id, std::move(m.result).map([&](bytes body) {
+      calls_.end_attempt(m.id, std::move(m.result).transform([&](bytes body) {
         return reply{.body = std::move(body), .index = m.applied};
       }),
                          interval{0}, now);
@@ -215,7 +215,7 @@ public:
       return calls_.close(
           m.id, fail_publicly(errc::no_leader,
                               "this node has no contact with a leader, so it receives no changes"));
-    calls_.close(m.id, std::move(m.result).map([&](bytes body) {
+    calls_.close(m.id, std::move(m.result).transform([&](bytes body) {
       return reply{.body = std::move(body), .index = m.applied, .age = age};
     }));
   }
@@ -539,7 +539,7 @@ private:
   [[nodiscard]] bool waits_for_raise(ticket id, const call& c, instant now) {
     const auto* old = unraised_for(c);
     if (old)
-      calls_.end_attempt(id, tl::unexpected{awaited_raise(*old)}, interval{0}, now);
+      calls_.end_attempt(id, std::unexpected{awaited_raise(*old)}, interval{0}, now);
     return old != nullptr;
   }
 
@@ -554,7 +554,7 @@ private:
     const auto why = since <= version_ ? gate_.refusal_of(written->body, in)
                                        : lacks_version(written->body, since);
     if (why && view().term_committed)
-      calls_.end_attempt(id, tl::unexpected{*why}, interval{0}, now);
+      calls_.end_attempt(id, std::unexpected{*why}, interval{0}, now);
     return !why;
   }
 

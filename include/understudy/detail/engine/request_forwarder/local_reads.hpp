@@ -116,14 +116,14 @@ public:
     if (code == errc::timed_out && index != log_index{} && index <= view.commit)
       return out.tell(question(m.id, c, index, {}));
     if (code == errc::overloaded && index <= m.applied)
-      return calls.close(m.id, tl::unexpected{std::move(m.result.error())});
+      return calls.close(m.id, std::unexpected{std::move(m.result.error())});
     if (!m.result && code != errc::rejected) {
       c.reads_here = code == errc::timed_out; // then the next attempt counts a miss
       return calls.lose_attempt(m.id, code);
     }
     detour_ = {};
     ++calls.counters().reads_local;
-    calls.close(m.id, std::move(m.result).map([&](bytes body) {
+    calls.close(m.id, std::move(m.result).transform([&](bytes body) {
       return reply{.body = std::move(body), .index = m.applied};
     }));
   }

@@ -55,9 +55,10 @@ public:
                      taker then) override {
     if (to)
       understudy::detail::address_to(*to, what);
-    source_.body->call(
-        std::move(what), {},
-        {false, [then = std::move(then)](expected<reply>&& got) { then(got.map(&reply::body)); }});
+    source_.body->call(std::move(what), {},
+                       {false, [then = std::move(then)](expected<reply>&& got) {
+                          then(got.transform([](const reply& one) { return one.body; }));
+                        }});
   }
 
   [[nodiscard]] bool wait(call_inbox& inbox, const patience& how) override {

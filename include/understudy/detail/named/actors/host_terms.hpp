@@ -114,7 +114,9 @@ terms_for(const std::vector<hosted_kind>& kinds, host_options options, const mac
     for (const auto& name : one.options.always_on)
       terms.always_on.push_back(one.name + "/" + name);
   }
-  return add_version(terms, options.service_version, kinds, machine).map([&] { return terms; });
+  return add_version(terms, options.service_version, kinds, machine).transform([&] {
+    return terms;
+  });
 }
 
 /// Returns the types of the kinds. Fails if they leave out a field, unless an operator `overrides`.
@@ -129,7 +131,7 @@ types_of(const std::vector<hosted_kind>& kinds, std::uint32_t version, bool over
   }
   for (const auto& one : all) {
     if (auto good = check_previous(one); !good)
-      return tl::unexpected{std::move(good.error())};
+      return std::unexpected{std::move(good.error())};
     for (const auto* own = one.outline; own; own = own->previous) {
       const auto types = own == one.outline ? one.types : kind_types{{}, *own, overrides}.types;
       if (const auto good = types.check_own(); !good)

@@ -161,9 +161,9 @@ inline void send_letter(shared_sender& by, expected<mail::letter> what, bool wan
   if (!what && wire::detail::has_skipped_layers)
     by.sending.post([](sender_actor& in) { in.sender.renew_records(in.clock().now()); });
   if (!what)
-    return then(tl::unexpected{std::move(what.error())});
+    return then(std::unexpected{std::move(what.error())});
   if (auto why = key.empty() ? refusal_in_handler(what->to) : std::nullopt)
-    return then(tl::unexpected{std::move(*why)});
+    return then(std::unexpected{std::move(*why)});
   by.sending.post([letter = std::move(*what), wants_answer, timeout, key = std::move(key),
                    http = std::move(http), is_plain_send, from = std::move(from),
                    types = by.source.body->accepts_types() ? nullptr : types,
@@ -179,7 +179,7 @@ inline void send_letter(shared_sender& by, expected<mail::letter> what, bool wan
 inline void ask_name(shared_sender& by, expected<name_query> what, interval timeout,
                      const std::stop_token& stop, result_taker<name_reply> then) {
   if (!what)
-    return then(tl::unexpected{std::move(what.error())});
+    return then(std::unexpected{std::move(what.error())});
   what->timeout = timeout;
   by.reading.post([asked = std::move(*what), stop, own = by.shared_from_this(),
                    guarded = by.guarded(std::move(then))](reader_actor& in) mutable {
@@ -201,7 +201,7 @@ inline void ask_name(shared_sender& by, expected<name_query> what, interval time
 /// Fails with `timed_out` if the caller has waited in vain.
 [[nodiscard]] inline expected<bytes> body_of(expected<name_reply> got) {
   if (!got)
-    return tl::unexpected{std::move(got.error())};
+    return std::unexpected{std::move(got.error())};
   if (!got->body)
     return fail_publicly(errc::timed_out, "the reply to the query has not changed in time");
   return std::move(*got->body);
@@ -216,7 +216,7 @@ UNDERSTUDY_SEAM expected<mail::letter> try_letter(std::string_view name, const k
     return encode_letter(name, what, valid_delay(when.delay()), wire::item_order::sorted,
                          when.date());
   } catch (const std::exception& e) {
-    return tl::unexpected{understudy::detail::partly_public(
+    return std::unexpected{understudy::detail::partly_public(
         errc::rejected, "the message cannot be encoded", std::string{": "} + e.what())};
   }
 }
@@ -235,7 +235,7 @@ UNDERSTUDY_SEAM expected<name_query> try_query(std::string_view name, const kind
           wire::detail::encode_layers(known, {.order = wire::item_order::sorted}).view())};
     return made;
   } catch (const std::exception& e) {
-    return tl::unexpected{understudy::detail::partly_public(
+    return std::unexpected{understudy::detail::partly_public(
         errc::rejected, "the query cannot be encoded", std::string{": "} + e.what())};
   }
 }
@@ -275,11 +275,11 @@ UNDERSTUDY_SEAM name_call query_call(const std::shared_ptr<shared_sender>& by, i
   if (!state || (state->version >= types.struct_since && since <= types.struct_since))
     return state.value_or(mail::payload{}).data;
   const wire::detail::any_value own{*types.state};
-  return load_kind_state(types, {&state->data, state->version, since}, own.get()).map([&] {
+  return load_kind_state(types, {&state->data, state->version, since}, own.get()).transform([&] {
     return wire::detail::encode_layers(own.view());
   });
 } catch (const std::exception& e) {
-  return tl::unexpected{understudy::detail::partly_public(
+  return std::unexpected{understudy::detail::partly_public(
       errc::rejected, "the state cannot be converted", std::string{": "} + e.what())};
 } catch (...) {
   return fail_publicly(errc::rejected, "the state cannot be converted");
@@ -346,7 +346,7 @@ private:
 
     void operator()(const expected<bytes>& got) const {
       auto result
-          = decode ? decode(got) : got.map([](const bytes&) { return caf::make_message(); });
+          = decode ? decode(got) : got.transform([](const bytes&) { return caf::make_message(); });
       if (!to && !result)
         log_to_stderr("understudy: a message without a sender has failed: "
                       + result.error().detail);
@@ -390,7 +390,7 @@ UNDERSTUDY_SEAM letter_port open_letter_port(std::shared_ptr<const node_body> of
   const auto send = [by](encoded_letter one, result_taker<reply> then) {
     structures::mail::letter what{std::move(one.to), {one.body, one.version}, one.delay};
     auto with_index = [by, then = std::move(then)](const expected<bytes>& got) {
-      then(got.map(
+      then(got.transform(
           [&](const bytes& body) { return reply{body, by->sending.actor().sender.index()}; }));
     };
     structures::detail::send_letter(*by, std::move(what), one.wants_answer, one.timeout,

@@ -324,7 +324,7 @@ inline void check_types(const std::shared_ptr<const host_plan>& plan, interval d
       [=](const expected<answered<mail::read_layouts::reply>>& got) {
         if (!got) {
           plan->admission->on_join(got.error());
-          return own.take_result(tl::unexpected{got.error()});
+          return own.take_result(std::unexpected{got.error()});
         }
         for (const auto& one : plan->terms.types)
           if (const auto good
@@ -353,11 +353,11 @@ inline void send_host_call(const std::shared_ptr<const host_plan>& plan, const l
     return own.refuse_call({errc::busy, "this service runs no host"});
   const auto take = [=](const expected<answered<fencing_token>>& result) {
     const auto got
-        = result.map_error([&](const failure& why) { return with_remedy(why, plan->terms); });
+        = result.transform_error([&](const failure& why) { return with_remedy(why, plan->terms); });
     if (joins)
       admission->on_join(got ? failure{} : got.error());
-    own.take_result(
-        got.map([](const auto& one) { return lease_reply{one.value, false, one.receipt.index}; }));
+    own.take_result(got.transform(
+        [](const auto& one) { return lease_reply{one.value, false, one.receipt.index}; }));
   };
   const auto send = [=] {
     mail::submit_lease_call(call, plan->terms.version, [&](const auto& what) {
@@ -396,14 +396,14 @@ UNDERSTUDY_SEAM expected<named_host> spawn_host(caf::actor_system& system,
   const auto service = guests.service();
   auto terms = terms_for(kinds, options, from.body().kind(), service.stop_limit);
   if (!terms)
-    return tl::unexpected{std::move(terms.error())};
+    return std::unexpected{std::move(terms.error())};
   terms->origin = {{}, guests.start, from.body().status().name, options.keeps_lease};
   terms->contact_limit = from.body().election_timeout();
   terms->threads = std::max<std::size_t>(terms->threads, std::thread::hardware_concurrency());
   const auto warn = host_log(options.log, from.body());
   auto types = types_of(kinds, terms->version, from.body().accepts_types(), warn);
   if (!types)
-    return tl::unexpected{std::move(types.error())};
+    return std::unexpected{std::move(types.error())};
   terms->types = std::move(*types);
   const auto plan
       = std::make_shared<const host_plan>(host_plan{{from.body().shared_from_this(), from.route()},

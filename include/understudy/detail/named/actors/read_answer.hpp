@@ -18,7 +18,7 @@ namespace understudy::structures::detail {
 /// Decodes the reply to a query.
 template <class Reply> [[nodiscard]] expected<Reply> read_reply(const expected<bytes>& got) {
   if (!got)
-    return tl::unexpected{got.error()};
+    return std::unexpected{got.error()};
   if constexpr (std::is_void_v<Reply> || !wire::codable<Reply>) // `message_for` explains the latter
     return {};
   else
@@ -44,7 +44,7 @@ template <class Reply, auto Read>
 /// Decodes a stored state. A name without one has no bytes, and gets the initial state.
 template <class K> [[nodiscard]] expected<K> read_kind_state(const expected<bytes>& got) {
   if (!got)
-    return tl::unexpected{got.error()};
+    return std::unexpected{got.error()};
   return got->empty() ? K{} : wire::decode_layered<K>(got->view(), "state");
 }
 

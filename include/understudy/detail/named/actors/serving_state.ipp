@@ -65,7 +65,7 @@ UNDERSTUDY_SEAM void serving_state::load(const std::optional<mail::payload>& sto
   if (const auto read
       = wire::detail::decode_layers(stored->data.view(), "state", value_.code(), value_.get());
       !read)
-    throw tl::bad_expected_access<failure>{read.error()};
+    throw std::bad_expected_access<failure>{read.error()};
   fields_.attach(entries_);
   if (stored->version <= std::max(table_.types->declared_version, table_.types->struct_since))
     return;

@@ -47,18 +47,18 @@ public:
       one.options.runs_ahead = false; // a test sees the same results, and each of them by itself
     auto terms = terms_for(kinds, options, log_.kind());
     if (!terms)
-      return tl::unexpected{std::move(terms.error())};
+      return std::unexpected{std::move(terms.error())};
     if (is_updating_ && !host_) // the first host sets the version of the kinds
       static_cast<void>(
           submit(mail::join{{++holder_.value}, duration_max, std::max(terms->version, 2U) - 1}));
     const auto token = submit(mail::join{{holder_.value + 1}, duration_max, terms->version});
     if (!token)
-      return tl::unexpected{token.error()};
+      return std::unexpected{token.error()};
     static_cast<void>(submit(mail::leave{{holder_.value++}}));
     const auto warn = [this](std::string_view line) { context_.warnings.emplace_back(line); };
     const auto types = structures::detail::types_of(kinds, terms->version, false, warn);
     if (!types)
-      return tl::unexpected{types.error()};
+      return std::unexpected{types.error()};
     const auto usage = ask_boxes(mail::get_usage{});
     const auto stored = ask_boxes(mail::read_layouts{}).value_or(mail::read_layouts::reply{});
     for (const auto& one : *types) {
@@ -93,7 +93,7 @@ public:
       return settle();
     return call(context_.boxes.route,
                 command{.body = encode_command<mailboxes>(mail::raise_version{kinds_version_})})
-        .map([](const auto&) {});
+        .transform([](const auto&) {});
   }
 
   expected<void> advance(interval length) override {
@@ -116,7 +116,7 @@ public:
   expected<reply> call(member_route to, expected<request_body> what) override {
     settle();
     auto got = bench_target{log_, to}.run(std::move(what));
-    return settle() ? reworded(std::move(got)) : tl::unexpected{log_.health().error()};
+    return settle() ? reworded(std::move(got)) : std::unexpected{log_.health().error()};
   }
 
   expected<bytes> send(expected<mail::letter> what, bool wants_answer,
@@ -130,7 +130,7 @@ public:
 
   expected<bytes> ask(expected<name_query> what) override {
     if (!what)
-      return tl::unexpected{std::move(what.error())};
+      return std::unexpected{std::move(what.error())};
     settle();
     what->by.caller = caller_;
     return await([&](auto then) { begin_read(std::move(*what), then); });
@@ -141,7 +141,7 @@ public:
     for (mail::list_aside next;; next.after = all.back().id) {
       const auto page = ask_boxes(next);
       if (!page)
-        return tl::unexpected{page.error()};
+        return std::unexpected{page.error()};
       if (page->items.empty())
         return all;
       all.insert(all.end(), page->items.begin(), page->items.end());
@@ -151,12 +151,12 @@ public:
   expected<void> load(const mail::address& name, const kind_outline& types, void* state) override {
     const auto first = ask_boxes(mail::read_states{{name}});
     if (!first || !first->states.front())
-      return first.map([](const auto&) {});
+      return first.transform([](const auto&) {});
     const auto all = std::make_shared<entry_store>();
     for (auto from = first->entries.empty() ? std::nullopt : std::optional{std::string{}}; from;) {
       auto got = ask_boxes(mail::read_entries{name, {{*from, mail::batch_bytes_max}}});
       if (!got)
-        return tl::unexpected{got.error()};
+        return std::unexpected{got.error()};
       all->apply({.items = std::move(got->pages.at(0).items)});
       from = got->pages.at(0).rest;
     }
@@ -184,8 +184,8 @@ public:
                                                caf::response_promise done) {
           auto asked = encode(message, to);
           const auto respond = [done, decode = asked.decode](const expected<bytes>& got) mutable {
-            auto result
-                = decode ? decode(got) : got.map([](const bytes&) { return caf::make_message(); });
+            auto result = decode ? decode(got)
+                                 : got.transform([](const bytes&) { return caf::make_message(); });
             if (!result)
               done.deliver(as_caf_error(result.error()));
             else if (decode || !done.async())
@@ -219,7 +219,9 @@ private:
   }
 
   void query_machine(member_route to, expected<request_body> what, taker then) override {
-    then(bench_target{log_, to}.run(std::move(what)).map(&reply::body));
+    then(bench_target{log_, to}.run(std::move(what)).transform([](const reply& one) {
+      return one.body;
+    }));
   }
 
   [[nodiscard]] bool wait(call_inbox& inbox, const patience& how) override {
@@ -238,20 +240,20 @@ private:
 
   template <class Q> expected<typename Q::reply> ask_boxes(const Q& what) {
     return call(context_.boxes.route, query{encode_query<mailboxes>(what)})
-        .map(&reply::body)
+        .transform([](const reply& one) { return one.body; })
         .and_then(decode_reply<Q>);
   }
 
   expected<fencing_token> submit(const auto& for_lease) {
     return context_.boxes.run(command{.body = encode_command<mailboxes>(for_lease)})
-        .map(&reply::body)
+        .transform([](const reply& one) { return one.body; })
         .and_then(decode_reply_as<fencing_token>);
   }
 
   void begin_send(expected<mail::letter> what, bool wants_answer, mail::sender::taker then,
                   idempotency_key key = {}, std::string caller_name = {}) {
     if (!what)
-      return then(tl::unexpected{std::move(what.error())});
+      return then(std::unexpected{std::move(what.error())});
     sender_.add(std::move(*what), wants_answer,
                 end_of_wait(actors_.now(), context_.options.timeout), std::move(then),
                 std::string{key.value_or("")}, nullptr, {}, false, {std::move(caller_name)});
@@ -269,7 +271,7 @@ private:
     const auto got = std::make_shared<std::optional<expected<bytes>>>();
     begin([got](expected<bytes> value) { *got = std::move(value); });
     run_until([&] { return got->has_value(); });
-    return log_.health() ? reworded(got->value()) : tl::unexpected{log_.health().error()};
+    return log_.health() ? reworded(got->value()) : std::unexpected{log_.health().error()};
   }
 
   void run_until(const std::function<bool()>& is_done) {

@@ -55,7 +55,7 @@ public:
 
   /// Returns the reason for which all requests fail, if there is one.
   [[nodiscard]] const expected<void>& health() const { return health_; }
-  void stop(failure why) { health_ = tl::unexpected{std::move(why)}; }
+  void stop(failure why) { health_ = std::unexpected{std::move(why)}; }
 
   void advance(interval length) { at_.stamp = at_.stamp + length; }
 
@@ -75,7 +75,7 @@ public:
   /// Applies a command, or answers a query.
   [[nodiscard]] expected<reply> run(const expected<request_body>& what) {
     if (!what)
-      return tl::unexpected{what.error()};
+      return std::unexpected{what.error()};
     expected<bytes> result;
     guard([&] {
       const auto* asked = std::get_if<query>(&*what);
@@ -83,7 +83,7 @@ public:
                      : apply(std::get<command>(*what).body);
     });
     if (!health_ || !result)
-      return tl::unexpected{health_ ? result.error() : health_.error()};
+      return std::unexpected{health_ ? result.error() : health_.error()};
     return reply{std::move(*result), at_.index};
   }
 
@@ -104,7 +104,7 @@ private:
                                        + " bytes, but command_bytes_max is "
                                        + std::to_string(limit));
     if (auto checked = machine_->kind().check(body); !checked)
-      return tl::unexpected{std::move(checked.error())};
+      return std::unexpected{std::move(checked.error())};
     if (const auto since = kind().since_in(body, protocol_newest); since > version_)
       return fail(errc::version_not_in_use, "the command needs version " + std::to_string(since)
                                                 + ", but the bench uses "

@@ -81,7 +81,7 @@ inline void record_structs(mail_store& in, const mail::use_structs& c, const app
                          r.limits.value_or(mail::name_limits{}).entries_max, UINT64_MAX);
   });
   if (!entries)
-    return tl::unexpected{std::move(entries.error())};
+    return std::unexpected{std::move(entries.error())};
   if (!has_space_for(in, name, *r.state, *entries))
     return fail(errc::rejected, "the state would raise the data above twice bytes_max");
   if (*entries)

@@ -51,7 +51,7 @@ entries_after(const mail_store& in, const mail::address& name, const mail::paylo
     return fail_publicly(errc::rejected,
                          "entries need version 7 of mailboxes, a state, and ascending keys");
   if (auto good = in.check_version("an entry", what.version); !good)
-    return tl::unexpected{std::move(good.error())};
+    return std::unexpected{std::move(good.error())};
   // A map that leaves a state needs up to three times its bytes as entries. That move is free.
   const auto kept = state ? state->data.size() : 0;
   const auto moved

@@ -164,7 +164,7 @@ struct kind_types {
     if (const auto found = got.recorded.find(name);
         found != got.recorded.end() && layout_table::is_provisional(found->second))
       return {};
-    return check(got).map([](const auto&) {});
+    return check(got).transform([](const auto&) {});
   }
 };
 

@@ -116,7 +116,7 @@ template <class = void> struct lazy_mail_store {
   [[nodiscard]] expected<void> check_version(std::string_view what, std::uint32_t needed) const {
     if (needed <= version || is_new())
       return {};
-    return tl::unexpected{
+    return std::unexpected{
         caused_by(cause::needs_kinds, errc::version_not_in_use,
                   std::string{what} + " needs version " + std::to_string(needed)
                       + " of the kinds: update all hosts, and submit raise_version",

@@ -114,17 +114,17 @@ inline expected<mail::message_number> accept_message(mail_store& in, mail::store
                                                      const applied_at& at) {
   const auto& what = added.what;
   if (auto good = check_letter(in, what); !good)
-    return tl::unexpected{std::move(good.error())};
+    return std::unexpected{std::move(good.error())};
   if (in.messages.is_full(what.to, in.limits.mailbox_max))
-    return tl::unexpected{failure{.code = errc::overloaded,
-                                  .detail = "the mailbox of " + what.to
-                                            + " is full: mailbox_max is "
-                                            + std::to_string(in.limits.mailbox_max),
-                                  .public_text = "a mailbox is full",
-                                  .cause = cause::mailbox_full}};
+    return std::unexpected{failure{.code = errc::overloaded,
+                                   .detail = "the mailbox of " + what.to
+                                             + " is full: mailbox_max is "
+                                             + std::to_string(in.limits.mailbox_max),
+                                   .public_text = "a mailbox is full",
+                                   .cause = cause::mailbox_full}};
   if (auto bad
       = check_growth("bytes", 0, in.total_bytes() + what.size(), "bytes_max", in.limits.bytes_max))
-    return tl::unexpected{
+    return std::unexpected{
         failure{.code = errc::overloaded,
                 .detail = (in.format >= 3 ? "the mailboxes are full: " : "") + *bad,
                 .public_text = "the mailboxes are full",

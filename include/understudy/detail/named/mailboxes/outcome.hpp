@@ -42,7 +42,7 @@ struct outcome {
   }
 
   [[nodiscard]] expected<bytes> result() const {
-    return error == errc::none ? expected<bytes>{body} : tl::unexpected{why()};
+    return error == errc::none ? expected<bytes>{body} : std::unexpected{why()};
   }
 
   /// Adds the old text for a reply, whose reader may have release 0.11.0.

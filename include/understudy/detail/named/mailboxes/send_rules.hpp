@@ -33,7 +33,7 @@ struct arriving_message {
   if (!pause)
     return {};
   const auto& [scope, record] = *pause;
-  return tl::unexpected{
+  return std::unexpected{
       failure{.code = errc::overloaded,
               .detail = name + " is paused"
                         + (scope.is_prefix ? " with the prefix '" + scope.name + "'" : "")
@@ -121,7 +121,7 @@ inline expected<void> accept_keyed(mail_store& in, arriving_message what, const 
   const auto digest = digest_of(what.added.what.body.data.view());
   if (const auto* first = in.keys.find(which)) {
     if (first->digest != digest)
-      return tl::unexpected{
+      return std::unexpected{
           caused_by(cause::key_reused, errc::rejected,
                     "the idempotency key belongs to another message to " + which.first)};
     answer_repetition(in, in.keys, which, what, at);
@@ -135,7 +135,7 @@ inline expected<void> accept_keyed(mail_store& in, arriving_message what, const 
   if (in.format >= 7 && in.keys.bytes_of_owner(which) > used.limits.bytes_max - used.bytes)
     return fail_publicly(errc::overloaded,
                          "the idempotency keys of this caller take more space than is left");
-  return accept_new(in, std::move(what), at).map([&](mail::message_number id) {
+  return accept_new(in, std::move(what), at).transform([&](mail::message_number id) {
     in.keys.add(std::move(which), {id, digest});
   });
 }
@@ -248,7 +248,7 @@ accept_batch(mail_store& in, const mail::send& c, std::span<const std::string> k
                                                + std::to_string(mail::caller_bytes_max) + " bytes");
     if (i < keys.size() && !keys[i].empty())
       return accept_keyed(in, std::move(what), keys[i], at);
-    return accept_new(in, std::move(what), at).map([](auto) {});
+    return accept_new(in, std::move(what), at).transform([](auto) {});
   };
   mail::send::reply reply;
   bool expects = false;

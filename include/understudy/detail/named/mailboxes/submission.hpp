@@ -26,10 +26,10 @@ template <class To, class C> [[nodiscard]] expected<bytes> submission_of(const C
   wire::detail::check_whole(what);
   if constexpr (requires { requires combined_machine<To> && command_of<C, To>; }) {
     auto body = encode_command<To>(what);
-    return check_as<To, C>(body).map([&] { return body; });
+    return check_as<To, C>(body).transform([&] { return body; });
   } else if constexpr (requires { requires command_of<C, typename To::machine>; }) {
     const auto body = encode_command<typename To::machine>(what);
-    return check_as<typename To::machine, C>(body).map(
+    return check_as<typename To::machine, C>(body).transform(
         [&] { return wire::address_request(To::number, body); });
   } else if constexpr (std::is_void_v<To> && requires { typename C::tag::machine; }) {
     return submission_of<typename C::tag>(what.request);
@@ -69,7 +69,7 @@ public:
     if (!all_)
       return;
     if (!next)
-      all_ = tl::unexpected{std::move(next.error())};
+      all_ = std::unexpected{std::move(next.error())};
     else if (lasting_)
       all_ = fail(errc::rejected, understudy::detail::readable_name(*lasting_)
                                       + " cannot be undone: submit it last, or give each member "
@@ -84,7 +84,7 @@ public:
 
   /// Returns the bytes for `timed_result::command`, or the first failure.
   [[nodiscard]] expected<bytes> joined() const {
-    return all_.map(understudy::detail::command_group::join);
+    return all_.transform(understudy::detail::command_group::join);
   }
 
 private:

@@ -80,7 +80,7 @@ public:
       : owner_{by}, terms_{std::move(own)}, post_{std::move(post)} {}
 
   [[nodiscard]] static call failed(failure why) {
-    return std::make_shared<open_call>(true, tl::unexpected{std::move(why)});
+    return std::make_shared<open_call>(true, std::unexpected{std::move(why)});
   }
 
   // -- calls --------------------------------------------------------------------------------------
@@ -140,7 +140,7 @@ public:
       const auto got = body.and_then(decode_reply<read_observation>);
       if (!got)
         owner_.end_attempt({structures::mail::ending::crashed, got.error().detail}, busy_pause);
-      auto earlier = got ? journal_.replay(*got) : expected<bytes>{tl::unexpected{got.error()}};
+      auto earlier = got ? journal_.replay(*got) : expected<bytes>{std::unexpected{got.error()}};
       earlier ? finish(*made, std::move(*earlier)) : afresh();
     };
     if (journal_.may_replay())

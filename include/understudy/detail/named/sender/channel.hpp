@@ -65,7 +65,7 @@ private:
     ++open_;
     driver_.call(std::move(what), deadline,
                  [this, then = std::move(then)](const expected<reply>& got, instant now) {
-                   auto value = got.map(&reply::body).and_then(decode_reply<Request>);
+                   auto value = understudy::detail::decode_result<Request>(got);
                    close(value ? errc::none : value.error().code, now);
                    index_ = value ? std::max(index_, got->index) : index_;
                    then(std::move(value), now);

@@ -119,7 +119,7 @@ private:
 
   /// A reply ends with a full batch, so the last names may need another call.
   void on_states(const terms& how, const batch& sent, const expected<reply>& got, instant now) {
-    auto found = got.map(&reply::body).and_then(decode_reply<mail::read_states>);
+    auto found = understudy::detail::decode_result<mail::read_states>(got);
     for (std::size_t place = 0; const auto& [name, numbers] : sent) {
       if (!found) {
         on_failure(numbers, found.error());
@@ -160,7 +160,7 @@ private:
         ranges = fail_publicly(errc::timed_out, "the query has not got all its entries in time");
       if (!ranges)
         for (const auto number : group)
-          end(number, tl::unexpected{ranges.error()});
+          end(number, std::unexpected{ranges.error()});
       else if (!group.empty())
         read_entries(group, std::move(*ranges), from, time_left, now);
     }
@@ -172,7 +172,7 @@ private:
     const mail::read_entries asked{open_.at(numbers.front()).what.to, std::move(ranges)};
     driver_.call(query{encode_query<mailboxes>(asked), consistency::session, earlier.index},
                  time_left, [=, this, age = earlier.age](expected<reply> got, instant now) {
-                   auto found = got.map(&reply::body).and_then(decode_reply<mail::read_entries>);
+                   auto found = understudy::detail::decode_result<mail::read_entries>(got);
                    if (!found)
                      return on_failure(numbers, found.error());
                    got->age = age;
@@ -185,7 +185,7 @@ private:
                 const reply& from) {
     auto& one = open_.at(number);
     if (!got)
-      return end(number, tl::unexpected{got.error()});
+      return end(number, std::unexpected{got.error()});
     if (std::ranges::count(one.what.known, got->tag) == 0)
       return end(number, name_reply{got->body, got->tag, from.index, from.age});
     one.tag = got->tag;
@@ -202,7 +202,7 @@ private:
           one != open_.end() && one->second.read_through && !log_.is_final(why.code))
         park(number, one->second);
       else
-        end(number, tl::unexpected{why});
+        end(number, std::unexpected{why});
   }
 
   /// A node without a leader cannot tell that nothing has changed.
@@ -217,7 +217,7 @@ private:
   void end_in_doubt(ticket number, failure why) {
     understudy::detail::append_public(
         why, ", so it cannot tell whether the reply has changed: ask another node");
-    end(number, tl::unexpected{std::move(why)});
+    end(number, std::unexpected{std::move(why)});
   }
 
   void end(ticket number, expected<name_reply> how) {

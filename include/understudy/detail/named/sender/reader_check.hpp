@@ -39,7 +39,7 @@ public:
                  [&own, &types, kind = std::string{mail::kind_in(name)}](const expected<reply>& got,
                                                                          instant time) {
                    judge(own, {kind, types},
-                         got.map(&reply::body).and_then(decode_reply<mail::read_layouts>), time);
+                         understudy::detail::decode_result<mail::read_layouts>(got), time);
                    for (const auto& one : std::exchange(own.waiting, {}))
                      one(own.verdict);
                  });
@@ -61,7 +61,7 @@ private:
                     const expected<mail::read_layouts::reply>& got, instant now) {
     if (!got && !lacks_layouts(got.error().code)) {
       if (own.ends == instant::min())
-        own.verdict = tl::unexpected{got.error()};
+        own.verdict = std::unexpected{got.error()};
       return;
     }
     auto read = got.value_or(mail::read_layouts::reply{});

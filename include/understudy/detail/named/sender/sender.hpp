@@ -256,7 +256,7 @@ private:
       const auto fits = check_.verdict_on(first.types, first.what, now);
       if (!fits || *fits)
         return fits.has_value();
-      end(*unsent_.begin(), tl::unexpected{fits->error()});
+      end(*unsent_.begin(), std::unexpected{fits->error()});
     }
     return false;
   }
@@ -351,13 +351,13 @@ private:
   void on_failure(const std::vector<ticket>& sent, const failure& why) {
     if (contender::may_have_effect(why.code))
       return settle(sent,
-                    tl::unexpected{understudy::detail::wrapped(errc::outcome_unknown, {}, why)});
+                    std::unexpected{understudy::detail::wrapped(errc::outcome_unknown, {}, why)});
     const bool gives_up = is_final(why.code) && (why.code != errc::too_large || sent.size() == 1);
     if (!gives_up)
       obstacle_ = "; the last command failed with " + std::string{to_string(why.code)};
     for (const auto number : sent)
       if (gives_up)
-        end(number, tl::unexpected{why});
+        end(number, std::unexpected{why});
       else if (open_.contains(number))
         unsent_.insert(number);
   }
@@ -400,7 +400,7 @@ private:
   void end_awaited(const failure& why) {
     for (auto i = open_.begin(); i != open_.end();)
       if (const auto& [number, one] = *i++; one.is_awaited)
-        end(number, tl::unexpected{understudy::detail::wrapped(
+        end(number, std::unexpected{understudy::detail::wrapped(
                         errc::outcome_unknown, "the answer cannot be read: ", why)});
   }
 
@@ -412,7 +412,7 @@ private:
     // A purge stores the old code, because a client of 0.11.0 would misread the new one.
     auto why = got.end().why();
     end(ticket_of(got),
-        is_reply_lost(why.code) ? fail(errc::reply_purged) : tl::unexpected{std::move(why)});
+        is_reply_lost(why.code) ? fail(errc::reply_purged) : std::unexpected{std::move(why)});
   }
 
   void end(ticket number, expected<bytes> how) {

@@ -89,7 +89,7 @@ private:
         && declared_.insert(own.name).second)
       calls_.submit(mail::declare_layouts{.kinds = {{own.name, own.types.layout_in(version, 1)}}},
                     period, [](const auto&, instant) {});
-    return {own.check(*layouts_).map([](const auto&) {}),
+    return {own.check(*layouts_).transform([](const auto&) {}),
             layouts_->census.of(own.name).fewest_messages};
   }
 

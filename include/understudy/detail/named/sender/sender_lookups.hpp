@@ -32,14 +32,14 @@ public:
   void explain(failure why, taker then, instant now) {
     if (now < valid_until_) {
       why.detail += text_;
-      return then(tl::unexpected{std::move(why)});
+      return then(std::unexpected{std::move(why)});
     }
     waiting_.emplace_back(std::move(why), std::move(then));
     if (waiting_.size() == 1)
       driver_.call(
           query{encode_query<mailboxes>(mail::list_largest{.count = 1}), consistency::session},
           deadline, [this, now](const expected<reply>& got, instant end) {
-            on_reply(got.map(&reply::body).and_then(decode_reply<mail::list_largest>));
+            on_reply(understudy::detail::decode_result<mail::list_largest>(got));
             valid_until_ = end + std::max(pause_min, pause_per_time * (end - now));
             for (auto& [refusal, receiver] : std::exchange(waiting_, {}))
               explain(std::move(refusal), std::move(receiver), end);

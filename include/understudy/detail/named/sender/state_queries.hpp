@@ -60,8 +60,8 @@ private:
     try {
       return step();
     } catch (const std::exception& e) {
-      return tl::unexpected{understudy::detail::partly_public(errc::rejected, "the query threw",
-                                                              std::string{": "} + e.what())};
+      return std::unexpected{understudy::detail::partly_public(errc::rejected, "the query threw",
+                                                               std::string{": "} + e.what())};
     } catch (...) {
       return fail_publicly(errc::rejected, "the query threw");
     }
@@ -71,11 +71,12 @@ private:
     if (missing_)
       return tagged_reply{.missing = missing_};
     if (!state_)
-      return tl::unexpected{state_.error()};
+      return std::unexpected{state_.error()};
     const auto got = guarded([&] { return state_->answer(asked, by); });
     if (auto missing = stored_->take_missing())
       return tagged_reply{.missing = std::move(missing)};
-    return got.map([](const bytes& body) { return tagged_reply{body, digest_of(body.view())}; });
+    return got.transform(
+        [](const bytes& body) { return tagged_reply{body, digest_of(body.view())}; });
   }
 
   std::shared_ptr<const partial_entries> stored_;

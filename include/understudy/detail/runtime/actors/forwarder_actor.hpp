@@ -123,11 +123,11 @@ private:
 
   void refuse(call_slot& slot, failure why) {
     this->shared().board.count_refused(why.code);
-    slot.answer(tl::unexpected<failure>{std::move(why)});
+    slot.answer(std::unexpected<failure>{std::move(why)});
   }
 
   static void refuse_wish(const reserve_calls& wish, failure why) {
-    wish.slot->answer(tl::unexpected{std::move(why)});
+    wish.slot->answer(std::unexpected{std::move(why)});
   }
 
   [[nodiscard]] call_space space() const { return this->template part<Component>().space(); }
@@ -270,7 +270,7 @@ private:
       if (!good && enters_here)
         this->shared().board.count_refused(good.error().code);
       if (!good)
-        refused.batch.push_back({r.id, tl::unexpected{good.error()}});
+        refused.batch.push_back({r.id, std::unexpected{good.error()}});
       return !good;
     });
     if (!refused.batch.empty())

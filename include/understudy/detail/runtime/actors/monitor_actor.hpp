@@ -72,11 +72,11 @@ private:
     std::set<member_id> members;
     for (const auto& m : begun.own.members)
       members.insert(m.id);
-    const auto finish
-        = [slot = wish.slot, own = std::move(begun.own)](expected<surveyor::reports> all) {
-            slot->answer(
-                std::move(all).map([&](auto got) { return cluster_survey{own, std::move(got)}; }));
-          };
+    const auto finish = [slot = wish.slot,
+                         own = std::move(begun.own)](expected<surveyor::reports> all) {
+      slot->answer(
+          std::move(all).transform([&](auto got) { return cluster_survey{own, std::move(got)}; }));
+    };
     this->template use<surveyor>([&](surveyor& it, instant now, outbox& out) {
       it.begin(members, wish.without, finish, now, out);
     });

@@ -180,7 +180,7 @@ private:
     if constexpr (is_value<T>) {
       auto read = wire::decode_layered<T>(data, "message", true);
       if (!read)
-        return tl::unexpected<failure>{std::move(read.error())};
+        return std::unexpected<failure>{std::move(read.error())};
       to = std::move(*read);
       return {};
     } else {

@@ -17,8 +17,8 @@ namespace understudy::detail {
   try {
     return encode();
   } catch (const std::exception& e) {
-    return tl::unexpected{detail::partly_public(errc::rejected, "the request cannot be encoded",
-                                                std::string{": "} + e.what())};
+    return std::unexpected{detail::partly_public(errc::rejected, "the request cannot be encoded",
+                                                 std::string{": "} + e.what())};
   } catch (...) {
     return fail_publicly(errc::rejected, "the request cannot be encoded");
   }
@@ -28,16 +28,16 @@ UNDERSTUDY_SEAM expected<request_body> checked_command(request_encoder encode,
                                                        expected<void> (*check)(const bytes&)) {
   auto body = encode_safely(encode);
   if (!body)
-    return tl::unexpected<failure>{std::move(body.error())};
+    return std::unexpected<failure>{std::move(body.error())};
   if (auto good = check(*body); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   return command{.session = {}, .number = {}, .answered_below = {}, .body = std::move(*body)};
 }
 
 UNDERSTUDY_SEAM expected<request_body> query_with(const read_options& how, request_encoder encode) {
   auto body = encode_safely(encode);
   if (!body)
-    return tl::unexpected<failure>{std::move(body.error())};
+    return std::unexpected<failure>{std::move(body.error())};
   return query_for(std::move(*body), how);
 }
 

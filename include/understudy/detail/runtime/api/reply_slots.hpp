@@ -27,10 +27,10 @@ namespace detail {
 template <class Reply, class Result>
 [[nodiscard]] expected<Result> read_result(expected<reply>&& from, bool changes_data) {
   if (!from)
-    return tl::unexpected<failure>{std::move(from.error())};
+    return std::unexpected<failure>{std::move(from.error())};
   auto value = decode_reply_as<Reply>(from->body);
   if (!value)
-    return tl::unexpected<failure>{unreadable_reply(std::move(value.error()), changes_data)};
+    return std::unexpected<failure>{unreadable_reply(std::move(value.error()), changes_data)};
   if constexpr (std::is_same_v<Result, Reply>)
     return value;
   else

@@ -22,7 +22,7 @@ public:
       : otherwise_{std::move(otherwise)}, then_{std::move(then)} {}
   result_slot(const result_slot&) = delete;
   result_slot& operator=(const result_slot&) = delete;
-  ~result_slot() { answer(tl::unexpected<failure>{otherwise_}); }
+  ~result_slot() { answer(std::unexpected<failure>{otherwise_}); }
 
   [[nodiscard]] std::future<expected<Result>> future() { return promise_.get_future(); }
 

@@ -122,7 +122,7 @@ public:
     if (!tcp_.listen.empty())
       node_.network = [open = over_tcp(tcp_), name = spelled("--listen: ")](caf::actor_system& in,
                                                                             network_wish wish) {
-        return open(in, std::move(wish)).map_error([&](const failure& why) {
+        return open(in, std::move(wish)).transform_error([&](const failure& why) {
           return failure{why.code, renamed(why.detail, {{"listen: ", name}})};
         });
       };
@@ -155,7 +155,7 @@ public:
   }
 
   template <class T> [[nodiscard]] expected<T> outcome(T& options) const {
-    return one_failure(errors).map([&] { return std::move(options); });
+    return one_failure(errors).transform([&] { return std::move(options); });
   }
 
 protected:

@@ -32,7 +32,7 @@ public:
     try {
       return config_parser{std::move(text), std::move(path)}.settings();
     } catch (const failure& why) {
-      return tl::unexpected{why};
+      return std::unexpected{why};
     }
   }
 

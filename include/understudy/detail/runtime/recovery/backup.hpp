@@ -54,7 +54,7 @@ namespace understudy {
     return e.index < failed;
   });
   if (!read)
-    return tl::unexpected<failure>{read.error()};
+    return std::unexpected<failure>{read.error()};
   all.kept.entries = std::move(kept);
   std::erase_if(all.stored,
                 [&](const stored_run& run) { return run.first > last || last == covered; });

@@ -33,7 +33,7 @@ struct unread_remains {
         continue;
       const auto some = run.read();
       if (!some)
-        return tl::unexpected<failure>{some.error()};
+        return std::unexpected<failure>{some.error()};
       for (const auto& e : *some)
         if (e.index > covered && (e.index == configured || e.index == last))
           all.kept.entries.push_back(e);

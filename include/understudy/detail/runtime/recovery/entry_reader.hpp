@@ -31,7 +31,7 @@ public:
     if (next_run_ < from_->stored.size()) {
       const auto& run = from_->stored[next_run_++];
       bytes_read_ += run.bytes;
-      return run.read().map([&](std::vector<entry> some) {
+      return run.read().transform([&](std::vector<entry> some) {
         std::erase_if(some,
                       [&](const entry& e) { return e.index <= covered_ || e.index > stored_; });
         return some;
@@ -57,7 +57,7 @@ public:
     for (;;) {
       const auto some = next();
       if (!some || some->empty())
-        return some.map([](const auto&) {});
+        return some.transform([](const auto&) {});
       for (const auto& e : *some)
         if (e.index >= first && !use(e))
           return {};

@@ -153,13 +153,13 @@ inline void drop_log(const std::string& path, const configuration& roster) {
     const auto append = [&](const bytes& piece) { return draft->append(piece.view()); };
     auto copy = begin.base->read_all(append).and_then([&] { return draft->finish(); });
     if (!copy)
-      return tl::unexpected<failure>{std::move(copy.error())};
+      return std::unexpected<failure>{std::move(copy.error())};
     begin.base = std::make_shared<const snapshot>(std::move(*copy));
   }
   return into
       .write({.write = {1}, .base = begin.base, .entries = begin.entries, .vote = begin.vote})
       .and_then([&] { return into.sync(); })
-      .map([&] { return std::move(begin); });
+      .transform([&] { return std::move(begin); });
 }
 
 } // namespace understudy

@@ -64,7 +64,7 @@ inline constexpr std::string_view standard_stream = "-";
     done = draft.append(std::as_bytes(std::span{part}.first(size)));
   }
   if (done = done.and_then([&] { return draft.flush(); }); !done)
-    return tl::unexpected{without_temporary_space(done.error())};
+    return std::unexpected{without_temporary_space(done.error())};
   if (!in.eof())
     return fail(errc::storage_failed, "cannot read " + backup_name(path));
   return draft.verify(backup_name(path), on_loading);

@@ -69,12 +69,12 @@ namespace detail {
   return thrown_by([&] { storage::detail::write_loadable(trial, save); });
 }
 
-[[nodiscard]] inline tl::unexpected<failure> snapshot_threw(const std::string& why) {
+[[nodiscard]] inline std::unexpected<failure> snapshot_threw(const std::string& why) {
   return fail(errc::machine_stopped, "the state machine threw while writing a snapshot: " + why);
 }
 
-[[nodiscard]] inline tl::unexpected<failure> cannot_replay(const machine_failed& what,
-                                                           const remains& from) {
+[[nodiscard]] inline std::unexpected<failure> cannot_replay(const machine_failed& what,
+                                                            const remains& from) {
   const bool is_entry = !from.kept.base || from.kept.base->at.index < what.index;
   const auto remedy = "; nodectl rescue --before " + std::to_string(what.index.value)
                       + " makes a backup of the earlier entries";
@@ -110,7 +110,7 @@ namespace detail {
   return knows_enough(old, founder.id, blank.kind().version)
       .and_then([&] { return knows_protocol(old, founder); })
       .and_then([&] { return types.check_own(); })
-      .and_then([&] { return types.check(old.layout).map([](const auto&) {}); })
+      .and_then([&] { return types.check(old.layout).transform([](const auto&) {}); })
       .and_then([&] { return check_numbers(types, old); })
       .and_then([&] { return check_numbers_in_log(types, from.kept.entries); });
 }
@@ -164,7 +164,7 @@ refound(const remains& from, member founder, cluster_id cluster,
     return fail(errc::invalid_option,
                 "the survivor's data does not name a cluster; choose another survivor");
   if (auto good = detail::check_founder(from, founder, *machine, hooks.accept_types); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   if (begin_of_history({}, now) == begin_of_history({}, {}))
     return fail(errc::invalid_option,
                 "the system clock shows a time before 14 January 2025: set it, because the indexes "
@@ -174,7 +174,7 @@ refound(const remains& from, member founder, cluster_id cluster,
       = [&](const snapshot_head& head) { return detail::first_draft(drafts, head); };
   replica state{std::move(machine), {}, {}, 0, begin_draft};
   if (auto good = detail::replay_checked(from, state, hooks); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   if (from.failed)
     state.defuse(*from.failed);
 
@@ -215,7 +215,7 @@ refound(const remains& from, member founder, cluster_id cluster,
         drafts = std::move(opened);
         return detail::written_down(state, {at, first});
       })
-      .map([&](snapshot base) {
+      .transform([&](snapshot base) {
         return recovered_state{{term, {}}, std::make_shared<const snapshot>(std::move(base))};
       });
 }

@@ -39,14 +39,14 @@ UNDERSTUDY_SEAM expected<remains> remains::loaded() const try {
   if (kept.base && kept.base->file) {
     auto base = kept.base->loaded();
     if (!base)
-      return tl::unexpected<failure>{std::move(base.error())};
+      return std::unexpected<failure>{std::move(base.error())};
     all.kept.base = std::make_shared<const snapshot>(std::move(*base));
   }
   auto& entries = all.kept.entries;
   for (const auto& run : stored) {
     auto some = run.read();
     if (!some)
-      return tl::unexpected<failure>{std::move(some.error())};
+      return std::unexpected<failure>{std::move(some.error())};
     for (auto& e : *some)
       if (e.index > all.last().index && e.index <= run.last)
         entries.push_back(std::move(e));
@@ -99,14 +99,14 @@ inline void leave_entries(remains& left, storage::run_index& index) {
 UNDERSTUDY_SEAM expected<remains>
 open_directory(const std::string& path, const load_hook& on_loading, bool leaves_entries) try {
   if (auto done = check_not_moving(path); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   const auto held = storage::posix_directory::open(path, storage::access::read);
   if (!held)
-    return tl::unexpected<failure>{held.error()};
+    return std::unexpected<failure>{held.error()};
   auto found
       = storage::recover_store(**held, {}, on_loading, {.streams = has_few_segments(**held)});
   if (!found)
-    return tl::unexpected<failure>{std::move(found.error())};
+    return std::unexpected<failure>{std::move(found.error())};
   if (found->files.empty())
     return fail(errc::storage_missing, path + ": the directory does not contain a node's data");
   remains left{.node = found->ballots.owner.node,

@@ -38,12 +38,13 @@ struct remains_source {
     const auto buffer = allocate_bytes(length);
     const auto got = from->read(offset, {buffer.get(), length});
     if (!got)
-      return tl::unexpected<failure>{got.error()};
+      return std::unexpected<failure>{got.error()};
     if (*got < length)
       return fail(errc::storage_damaged, name + ": the file has shrunk while it was read");
     return bytes::adopt(buffer, length);
   };
-  return from->size().map([&](std::uint64_t size) { return remains_source{name, size, read}; });
+  return from->size().transform(
+      [&](std::uint64_t size) { return remains_source{name, size, read}; });
 }
 
 /// The content of a file of either version. It remembers a digest for each piece, and verifies each
@@ -57,7 +58,7 @@ public:
     const auto magic = from_.size < remains_magic.size() ? expected<bytes>{}
                                                          : from_.read(0, remains_magic.size());
     if (!magic)
-      return tl::unexpected<failure>{magic.error()};
+      return std::unexpected<failure>{magic.error()};
     if (magic->text() == remains_magic)
       return open_first(on_loading);
     if (magic->text() == remains_magic_2)
@@ -72,7 +73,7 @@ public:
   std::uint64_t size() const override { return size_; }
 
   expected<bytes> read(std::uint64_t offset) const override {
-    return piece(offset / remains_piece_bytes).map([&](const bytes& whole) {
+    return piece(offset / remains_piece_bytes).transform([&](const bytes& whole) {
       return whole.part(offset % remains_piece_bytes, whole.size());
     });
   }
@@ -89,7 +90,7 @@ private:
     for (std::uint64_t i = 0; i * remains_piece_bytes < size_; ++i) {
       const auto data = from_.read(start_of(i), length_of(i));
       if (!data)
-        return tl::unexpected<failure>{data.error()};
+        return std::unexpected<failure>{data.error()};
       whole.add(data->view());
       digests_.push_back(understudy::digest_of(data->view(), seed_of(i)));
       meter.read_up_to(i * remains_piece_bytes);
@@ -113,10 +114,10 @@ private:
     for (std::uint64_t i = 0; i <= last; ++i) {
       const auto stated = number_at(start_of(i) + length_of(i));
       if (!stated)
-        return tl::unexpected<failure>{stated.error()};
+        return std::unexpected<failure>{stated.error()};
       digests_.push_back(*stated);
     }
-    return piece(last).map([](const bytes&) {}); // no later call reads an empty piece
+    return piece(last).transform([](const bytes&) {}); // no later call reads an empty piece
   }
 
   [[nodiscard]] expected<void> check_end_mark() const {
@@ -124,7 +125,7 @@ private:
         from_.size - remains_magic_2.size(), remains_reason_bytes + remains_failure_mark.size()));
     const auto end = from_.read(from_.size - length, length);
     if (!end)
-      return tl::unexpected<failure>{end.error()};
+      return std::unexpected<failure>{end.error()};
     if (end->text().ends_with(remains_end_mark))
       return {};
     if (!end->text().ends_with(remains_failure_mark))
@@ -159,17 +160,17 @@ private:
   }
 
   [[nodiscard]] expected<std::uint64_t> number_at(std::uint64_t offset) const {
-    return from_.read(offset, digest_bytes).map([](const bytes& data) {
+    return from_.read(offset, digest_bytes).transform([](const bytes& data) {
       return storage::get<std::uint64_t>(data.view().data());
     });
   }
 
-  [[nodiscard]] tl::unexpected<failure> incomplete() const {
+  [[nodiscard]] std::unexpected<failure> incomplete() const {
     return refusal("the end is missing after " + std::to_string(from_.size)
                    + " bytes, so the file is damaged or incomplete");
   }
 
-  [[nodiscard]] tl::unexpected<failure> refusal(const std::string& why) const {
+  [[nodiscard]] std::unexpected<failure> refusal(const std::string& why) const {
     return fail(errc::undecodable, from_.name + ": " + why);
   }
 

@@ -37,7 +37,7 @@ public:
   std::uint64_t size() const override { return end_ - begin_; }
 
   expected<bytes> read(std::uint64_t offset) const override {
-    return of_->read(begin_ + offset).map([&](const bytes& piece) {
+    return of_->read(begin_ + offset).transform([&](const bytes& piece) {
       return piece.part(0, static_cast<std::size_t>(size() - offset));
     });
   }
@@ -49,7 +49,7 @@ public:
     archive.select(wire::unversioned);
     auto done = wire::read_all(archive, of_->name(), read_all);
     if (source.error())
-      return tl::unexpected<failure>{*source.error()};
+      return std::unexpected<failure>{*source.error()};
     return done;
   }
 
@@ -83,7 +83,7 @@ public:
         from(all_.state, all_.is_doubtful);
       meter_.finish();
     };
-    return content_slice{content_, 0, content_->size()}.decode(read).map(
+    return content_slice{content_, 0, content_->size()}.decode(read).transform(
         [this] { return std::move(all_); });
   }
 
@@ -146,7 +146,7 @@ private:
         while (from.left() > 0)
           some.push_back(read_entry(from));
       };
-      return content_slice{content, begin, end}.decode(read_all).map(
+      return content_slice{content, begin, end}.decode(read_all).transform(
           [&] { return std::move(some); });
     };
     all_.stored.push_back({first, last, end - begin, read});

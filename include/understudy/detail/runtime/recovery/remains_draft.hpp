@@ -47,7 +47,7 @@ public:
     const auto directory = path_.has_parent_path() ? path_.parent_path().string() : ".";
     auto opened = storage::posix_directory::open(directory, storage::access::look);
     if (!opened)
-      return tl::unexpected<failure>{std::move(opened.error())};
+      return std::unexpected<failure>{std::move(opened.error())};
     if (is_held(directory))
       return fail(errc::storage_in_use,
                   directory + ": a node uses the directory; choose another one");
@@ -64,7 +64,7 @@ public:
 
   /// Writes the appended bytes that are still in memory.
   [[nodiscard]] expected<void> flush() {
-    return write(held_).map([&] { held_.clear(); });
+    return write(held_).transform([&] { held_.clear(); });
   }
 
   /// Returns the number of appended bytes.
@@ -143,7 +143,7 @@ private:
       return {};
     }
 #endif
-    return in_->create(name_).map([&](std::unique_ptr<storage::file> named) {
+    return in_->create(name_).transform([&](std::unique_ptr<storage::file> named) {
       content_ = std::move(named);
       has_name_ = true;
     });

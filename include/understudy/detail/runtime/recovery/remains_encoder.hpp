@@ -45,12 +45,12 @@ public:
     if (!std::exchange(has_begun_, true))
       return head();
     if (image_read_ < base_.size())
-      return base_.read(image_read_).map([&](bytes piece) {
+      return base_.read(image_read_).transform([&](bytes piece) {
         image_read_ += piece.size();
         return piece;
       });
     if (std::exchange(has_counted_, true))
-      return log_.next().map(
+      return log_.next().transform(
           [this](const auto& some) { return some.empty() ? tail() : encoded(some); });
     wire::output_archive to;
     to(base_.digest);
@@ -145,7 +145,7 @@ public:
     for (;;) {
       const auto part = next();
       if (!part)
-        return tl::unexpected<failure>{part.error()};
+        return std::unexpected<failure>{part.error()};
       if (part->empty())
         return {};
       if (auto done = take(*part); !done)

@@ -57,7 +57,7 @@ inline expected<void> replay(const remains& from, replica& into, const load_hook
   for (meter.end_file(base.size()); !into.stopped(); meter.read_up_to(log.bytes_read())) {
     auto some = log.next();
     if (!some)
-      return tl::unexpected<failure>{std::move(some.error())};
+      return std::unexpected<failure>{std::move(some.error())};
     if (some->empty())
       break;
     pass(apply_entries{.entries = std::move(*some)});

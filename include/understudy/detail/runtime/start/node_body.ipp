@@ -209,7 +209,7 @@ UNDERSTUDY_SEAM void node_body::call(expected<request_body>&& what, interval dea
                                      call_slot&& slot, detail::checked checked) const {
   if (!what) {
     shared->board.count_refused(what.error().code);
-    return slot.answer(tl::unexpected<failure>{std::move(what.error())});
+    return slot.answer(std::unexpected<failure>{std::move(what.error())});
   }
   outside_call one{std::move(*what), std::move(slot), {}, checked};
   call({&one, 1}, deadline);
@@ -287,12 +287,13 @@ UNDERSTUDY_SEAM void node_body::stop(bool abrupt) const {
 
 UNDERSTUDY_SEAM void node_body::bootstrap(result_taker<bool> then) const {
   static_cast<void>(detail::ask_monitor<bool>(
-      *this, [](monitor& m) { return m.bootstrap().map([] { return true; }); }, std::move(then)));
+      *this, [](monitor& m) { return m.bootstrap().transform([] { return true; }); },
+      std::move(then)));
 }
 
 UNDERSTUDY_SEAM void node_body::trust(result_taker<bool> then) const {
   static_cast<void>(detail::ask_monitor<bool>(
-      *this, [](monitor& m) { return m.trust().map([] { return true; }); }, std::move(then)));
+      *this, [](monitor& m) { return m.trust().transform([] { return true; }); }, std::move(then)));
 }
 
 UNDERSTUDY_SEAM void node_body::announce_stop() const {

@@ -60,7 +60,7 @@ public:
 
   [[nodiscard]] expected<remains> take() const {
     return check_machine().and_then([&] { return read(); }).and_then([&](remains all) {
-      return check_machine().map([&] { return std::move(all); });
+      return check_machine().transform([&] { return std::move(all); });
     });
   }
 
@@ -109,7 +109,7 @@ private:
                         slot->answer(std::move(found));
                       }}});
     if (result.wait_for(left() / 2) != std::future_status::ready)
-      return tl::unexpected{none};
+      return std::unexpected{none};
     return result.get();
   }
 
@@ -133,7 +133,7 @@ private:
   [[nodiscard]] expected<log_index> read_barrier() const {
     if (auto read = index_of(query{.kind = query_kind::barrier}); read || left() == interval{1})
       return read;
-    return index_of(open_session{}).map([&](log_index opened) {
+    return index_of(open_session{}).transform([&](log_index opened) {
       static_cast<void>(index_of(close_session{{opened.value}}));
       return opened;
     });
@@ -144,7 +144,7 @@ private:
     auto result = promise.get_future();
     node_.call(std::move(what), left(),
                {false, [to = std::move(promise)](expected<reply>&& got) mutable {
-                  to.set_value(got.map(&reply::index));
+                  to.set_value(got.transform([](const reply& one) { return one.index; }));
                 }});
     return await(std::move(result));
   }

@@ -149,7 +149,7 @@ struct node_start {
   start.starts = wish.starts;
   auto opened = (o.network ? o.network : open_local_network)(system, std::move(wish));
   if (!opened)
-    return tl::unexpected<failure>{std::move(opened.error())};
+    return std::unexpected<failure>{std::move(opened.error())};
   start.network = std::move(*opened);
   start.self.address = start.network.address;
   start.self.protocol_version = start.network.protocol_version;
@@ -183,7 +183,7 @@ struct node_start {
   if (auto& begin = plan->head_start) {
     auto stored = store_head_start(*start.store, std::move(*begin));
     if (!stored)
-      return tl::unexpected<failure>{std::move(stored.error())};
+      return std::unexpected<failure>{std::move(stored.error())};
     start.found = std::move(*stored);
     discard(*old);
   }
@@ -223,7 +223,7 @@ inline void follow(const start_plan& plan, node_options& o) {
   if (good)
     return {};
   if (o.seeds.empty())
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   o.found = false;
   o.expect = 0;
   if (o.log)
@@ -246,7 +246,7 @@ inline void follow(const start_plan& plan, node_options& o) {
   if (done)
     done = old.store->close();
   if (!done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   return begin_node(o, random, system, machine_version, std::move(old.service), lacks_space);
 }
 
@@ -259,11 +259,11 @@ inline expected<node_start> begin_node(node_inputs& o, random_source& random,
   const bool may_return = start.self.durable && !o.found && o.seeds.empty();
   const auto supposed = may_return ? std::optional{own_record{.self = start.self}} : std::nullopt;
   if (auto good = validate(o, start.self, supposed); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   if (!start.self.durable) {
     if (auto done = check_founding(o).and_then([&] { return connect(o, random, system, start); });
         !done)
-      return tl::unexpected<failure>{std::move(done.error())};
+      return std::unexpected<failure>{std::move(done.error())};
     return start;
   }
   auto before = open_incarnation(opener_of(o), {.newcomer = {start.self.id, start.self.start},
@@ -271,7 +271,7 @@ inline expected<node_start> begin_node(node_inputs& o, random_source& random,
                                                 .on_loading = o.on_loading,
                                                 .service = start.service});
   if (!before)
-    return tl::unexpected<failure>{std::move(before.error())};
+    return std::unexpected<failure>{std::move(before.error())};
   start.self.id = before->self.id;
   start.self.start = before->self.start;
   start.store = std::move(before->store);
@@ -280,7 +280,7 @@ inline expected<node_start> begin_node(node_inputs& o, random_source& random,
   if (!plan && plan.error().code == errc::storage_full && !lacks_space) // such as by a quota
     return begin_anew(o, random, system, machine_version, start, true);
   if (!plan)
-    return tl::unexpected<failure>{plan.error()};
+    return std::unexpected<failure>{plan.error()};
   start.self = plan->self;
   start.returning = plan->returning;
   follow(*plan, o);
@@ -302,7 +302,7 @@ inline expected<node_start> begin_node(node_inputs& o, random_source& random,
   if (good)
     good = store_start(o.directory, start.identity(), start.starts);
   if (!good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   return start;
 }
 
@@ -315,12 +315,12 @@ inline expected<node_start> begin_node(node_inputs& o, random_source& random,
     return store;
   auto there = store->recover();
   if (!there)
-    return tl::unexpected<failure>{std::move(there.error())};
+    return std::unexpected<failure>{std::move(there.error())};
   auto good = store->close();
   if (good)
     good = check_recovery_store(*there, o.recover->kept);
   if (!good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   wish.anew = true;
   return opener(wish);
 }
@@ -340,7 +340,8 @@ refound_in_store(const node_options& o, node_start& founder, cluster_id cluster,
                                    .seed = random.next(),
                                    .on_loading = o.on_loading,
                                    .service = founder.service})
-          .map([&](any_store store) { return founder.store.emplace(std::move(store)).drafts(); });
+          .transform(
+              [&](any_store store) { return founder.store.emplace(std::move(store)).drafts(); });
     };
   return try_to_refound(*o.recover, founder.self, cluster, machine, hooks);
 }
@@ -366,25 +367,25 @@ begin_recovered(const node_options& o, random_source& random, caf::actor_system&
                 const machine_port& machine, std::shared_ptr<const state_checks> checks = nullptr) {
   const auto& kind = machine.kind();
   if (auto good = check_service(*o.recover, kind.service); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   const auto [founder, cluster] = plan_recovery(draw_member(o, random, kind.version),
                                                 o.recover->node, o.recover->kept, random);
   node_start start{.self = founder, .service = kind.service};
   if (auto good = validate(o, start.self, own_record{cluster, start.self}); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   if (auto done = connect(o, random, system, start); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   auto found = refound_in_store(o, start, cluster, machine, std::move(checks), random);
   if (start.store)
     found = store_first(*start.store, std::move(found));
   if (!found)
-    return tl::unexpected<failure>{std::move(found.error())};
+    return std::unexpected<failure>{std::move(found.error())};
   start.found = std::move(*found);
   start.returning = find_own_record(start.found, start.self.id);
   if (!o.directory.empty()) // as a new durable store reports it
     start.found.commit = log_position{};
   if (auto done = store_start(o.directory, start.identity(), start.starts); !done)
-    return tl::unexpected<failure>{std::move(done.error())};
+    return std::unexpected<failure>{std::move(done.error())};
   return start;
 }
 

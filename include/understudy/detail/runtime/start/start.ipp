@@ -198,10 +198,10 @@ start_incarnation(caf::actor_system& system, node_inputs options, hosted_machine
                    ? begin_recovered(options, random, system, *what.machine, what.checks)
                    : begin_node(options, random, system, kind.version, kind.service);
   if (!start)
-    return tl::unexpected<failure>{std::move(start.error())};
+    return std::unexpected<failure>{std::move(start.error())};
   if (auto good = check_before_raise(start->found, *what.machine, *what.checks, options.on_loading);
       !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   const auto& self = start->self;
   const auto inputs = inputs_of(options, *start, what);
   auto shared = std::make_shared<node_context>(
@@ -359,7 +359,7 @@ start_node(caf::actor_system& system, node_options&& given, hosted_machine what)
   options.types
       = wire::detail::types_of(*what.machine, detail::names_this_build(options.accept_types));
   if (auto good = options.types.check_own(); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   if (!what.checks)
     what.checks = std::make_shared<detail::state_checks>();
   if (recover) // a program with its own main may have read the backup itself
@@ -375,7 +375,7 @@ UNDERSTUDY_SEAM expected<std::shared_ptr<const node_body>>
 start_client(caf::actor_system& system, std::vector<contact> nodes, const client_options& options,
              std::uint64_t random_seed, const network_opener& network, machine_interface machine) {
   if (auto good = validate(options); !good)
-    return tl::unexpected<failure>{std::move(good.error())};
+    return std::unexpected<failure>{std::move(good.error())};
   if (nodes.empty())
     return fail(errc::invalid_option, "nodes must name at least one node");
   random_source random{detail::draw_seed(random_seed)};
@@ -389,7 +389,7 @@ start_client(caf::actor_system& system, std::vector<contact> nodes, const client
                                                           .seed = random.next(),
                                                           .log = log_to_stderr});
   if (!opened)
-    return tl::unexpected<failure>{std::move(opened.error())};
+    return std::unexpected<failure>{std::move(opened.error())};
   auto shared = std::make_shared<node_context>(self, std::string{}, std::move(opened->links));
   const workplaces threads{detail::placement_beside(system, nodes), opened->loop};
   shared->detaches = threads.detaches();

@@ -34,7 +34,7 @@ namespace understudy::detail {
   if (std::error_code unknown; !std::filesystem::exists(o.restore, unknown) && !unknown)
     return backup_offer{};
   const auto backup = open_remains(o.restore, o.on_loading).and_then([&](const remains& data) {
-    return check_service(data, service).map([&] { return backup_id_of(data); });
+    return check_service(data, service).transform([&] { return backup_id_of(data); });
   });
   if (!backup)
     return backup_offer{.trouble = backup.error().detail};
@@ -48,7 +48,7 @@ namespace understudy::detail {
                                                               const backup_id& chosen) {
   auto backup = open_remains(o.restore);
   if (!backup)
-    return tl::unexpected<failure>{std::move(backup.error())};
+    return std::unexpected<failure>{std::move(backup.error())};
   if (backup_id_of(*backup) != chosen)
     return fail(errc::invalid_option,
                 o.restore + " has changed since the node started; restart the node");

@@ -32,13 +32,13 @@ namespace understudy::detail {
     return {};
   const auto opened = storage::posix_directory::open(directory, storage::access::look);
   if (!opened)
-    return tl::unexpected<failure>{opened.error()};
+    return std::unexpected<failure>{opened.error()};
   auto starts = storage::starts_in(**opened, who);
   if (!starts)
-    return tl::unexpected<failure>{starts.error()};
+    return std::unexpected<failure>{starts.error()};
   auto peers = storage::peers_in(**opened);
   if (!peers)
-    return tl::unexpected<failure>{peers.error()};
+    return std::unexpected<failure>{peers.error()};
   wish.records = std::move(*peers);
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   wish.starts = with_start(std::move(*starts),

@@ -67,7 +67,7 @@ UNDERSTUDY_SEAM void watch_cursor::restart(expected<request_body> query, result_
       self->position_ = result->index.next();
       *self->replies_ = wire::watch_reader{self->position()};
     }
-    then(result.map([](const reply& got) { return got.body; }));
+    then(result.transform([](const reply& got) { return got.body; }));
   };
   auto slot = slot_for(body.get(), false, std::move(take_state));
   if (route_)
@@ -130,20 +130,20 @@ UNDERSTUDY_SEAM void watch_cursor::take(expected<reply>&& result, instant until,
   if ((count && replies_->has_part()) || (may_come && system_.clock().now() < until))
     return ask(until, std::move(to));
   busy_ = false;
-  to.done(count.map([](std::size_t) {}));
+  to.done(count.transform([](std::size_t) {}));
 }
 
 UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& result,
                                                          const reader& to) {
   if (!result)
-    return tl::unexpected{std::move(result.error())};
+    return std::unexpected{std::move(result.error())};
   if (result->index.next() < position())
     return fail(errc::stale, "the watcher begins at index " + std::to_string(position().value)
                                  + ", but the node has only applied up to "
                                  + std::to_string(result->index.value));
   const auto batch = replies_->read(result->body);
   if (!batch)
-    return tl::unexpected{batch.error()};
+    return std::unexpected{batch.error()};
   std::size_t count = 0;
   for (const auto& one : *batch) {
     const auto added = pass_on(one, to);
@@ -162,16 +162,16 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
 UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::pass_on(const applied_command& entry,
                                                             const reader& to) const {
   if (!route_)
-    return to.add(entry).map([] { return std::size_t{1}; });
+    return to.add(entry).transform([] { return std::size_t{1}; });
   const auto all = wire::split_change(entry);
   if (!all)
-    return tl::unexpected{all.error()};
+    return std::unexpected{all.error()};
   std::size_t count = 0;
   for (const auto& part : *all) {
     if (part.member != *route_)
       continue;
     if (auto added = to.add(wire::change_of(part, entry)); !added)
-      return tl::unexpected{std::move(added.error())};
+      return std::unexpected{std::move(added.error())};
     ++count;
   }
   return count;

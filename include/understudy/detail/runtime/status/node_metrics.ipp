@@ -32,7 +32,7 @@ UNDERSTUDY_SEAM std::string prometheus_text(const node_status& of) {
 UNDERSTUDY_SEAM expected<std::string> prometheus_text(const node_status& of,
                                                       const std::vector<metric>& own) {
   const auto all = node_metrics(of, own);
-  return check_metrics(all).map([&] { return prometheus_lines(all); });
+  return check_metrics(all).transform([&] { return prometheus_lines(all); });
 }
 
 } // namespace understudy

@@ -47,7 +47,7 @@ listen_at(event_loop& loop, const protocol::endpoint& where) {
     return nullptr;
   if (!wish.is_client)
     if (auto good = o.certificates->accept_connections(); !good)
-      return tl::unexpected<failure>{std::move(good.error())};
+      return std::unexpected<failure>{std::move(good.error())};
   if (const auto names = o.certificates->current().names();
       wish.resumes && !protocol::detail::is_certificate_of(wish.name, names, o.cluster_name))
     return fail(
@@ -61,7 +61,7 @@ listen_at(event_loop& loop, const protocol::endpoint& where) {
       log_to_stderr("understudy: not reloaded: " + done.error().detail);
   });
   using hold = std::shared_ptr<void>;
-  return watch.map([&](const hold& files) -> hold {
+  return watch.transform([&](const hold& files) -> hold {
     return std::make_shared<std::pair<hold, hold>>(name, files);
   });
 }
@@ -73,10 +73,10 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
                 "network: the actor system has no network layer; create it with networked_config");
   auto places = places_of(o);
   if (!places)
-    return tl::unexpected<failure>{std::move(places.error())};
+    return std::unexpected<failure>{std::move(places.error())};
   auto renewal = use_certificates(o, wish);
   if (!renewal)
-    return tl::unexpected<failure>{std::move(renewal.error())};
+    return std::unexpected<failure>{std::move(renewal.error())};
   auto limits = limits_of(o, wish.service);
   limits.trust.kinds = wish.kinds;
   leave_room_for_files(limits, files_max());
@@ -89,7 +89,7 @@ open_tcp(const tcp_options& o, caf::actor_system& system, network_wish wish) {
   if (!wish.is_client) {
     auto made = listen_at(loop, places->listen);
     if (!made)
-      return tl::unexpected<failure>{std::move(made.error())};
+      return std::unexpected<failure>{std::move(made.error())};
     doorman = std::move(*made);
     if (places->advertise.port == 0)
       places->advertise.port = doorman->port();

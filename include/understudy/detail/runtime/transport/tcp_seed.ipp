@@ -15,7 +15,7 @@ namespace understudy {
 UNDERSTUDY_SEAM expected<contact> tcp_seed(std::string_view host_and_port) {
   auto where = protocol::parse_host_and_port(host_and_port);
   if (!where)
-    return tl::unexpected<failure>{std::move(where.error())};
+    return std::unexpected<failure>{std::move(where.error())};
   if (where->port == 0)
     return fail(errc::invalid_option,
                 "'" + std::string{host_and_port}

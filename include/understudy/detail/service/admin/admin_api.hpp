@@ -48,7 +48,7 @@ public:
   [[nodiscard]] static std::string routes_as_markdown() { return as_markdown(make_routes({})); }
 
 private:
-  template <class T> using or_refusal = tl::expected<T, http_answer>;
+  template <class T> using or_refusal = std::expected<T, http_answer>;
 
   [[nodiscard]] static std::vector<route> make_routes(const std::vector<route>& more) {
     std::vector<route> all;
@@ -136,7 +136,7 @@ private:
         continue; // `timeout`
       const auto argument = parse(*parameter, text, now);
       if (!argument)
-        return tl::unexpected{argument.error()};
+        return std::unexpected{argument.error()};
       all.push_back(*argument);
     }
     return all;
@@ -146,7 +146,7 @@ private:
   parse(const admin_parameter& parameter, const std::string& text, const node_status& now) {
     const std::string name = parameter.name;
     const auto invalid = [](const std::string& why) {
-      return tl::unexpected{error_answer("invalid_option", why)};
+      return std::unexpected{error_answer("invalid_option", why)};
     };
     if (parameter.kind == parameter_kind::text)
       return admin_argument{.name = parameter.name, .text = text};
@@ -164,7 +164,7 @@ private:
     }
     if (text.empty() && parameter.kind != parameter_kind::members)
       return invalid("the parameter '" + name + "' is missing; it must be a name or an id");
-    return member_called(text, now).map(
+    return member_called(text, now).transform(
         [&](member_id who) { return admin_argument{.name = parameter.name, .member = who}; });
   }
 

@@ -53,7 +53,7 @@ struct admin_call {
       if (result)
         next(call, std::move(*result));
       else
-        call.reply(tl::unexpected{std::move(result.error())});
+        call.reply(std::unexpected{std::move(result.error())});
     };
   }
 

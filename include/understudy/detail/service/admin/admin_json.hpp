@@ -124,7 +124,7 @@ read_settings(const std::string& body) {
     if (fields.has(row.name))
       std::visit(read, row.field);
   }
-  return failure.status().map([&] { return values; });
+  return failure.status().transform([&] { return values; });
 }
 
 } // namespace understudy::web

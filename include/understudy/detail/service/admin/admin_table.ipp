@@ -77,7 +77,7 @@ inline void leave(const admin_call& call) {
     if (spared)
       call.node.leave(call.reply_with(leave_answer));
     else if (spared.error().code != errc::rejected)
-      call.reply(tl::unexpected{spared.error()});
+      call.reply(std::unexpected{spared.error()});
     else
       call.reply(error_answer("still_needed", call.before.name
                                                   + " keeps running: " + spared.error().detail
@@ -88,7 +88,7 @@ inline void leave(const admin_call& call) {
 
 inline void bootstrap(const admin_call& call) {
   call.node.bootstrap(call.limit, [call](const expected<void>& done) {
-    call.reply(done.map([&] {
+    call.reply(done.transform([&] {
       return json_answer({{"done", call.row.name}, {"name", call.before.name}, {"index", 1}});
     }));
   });
@@ -96,7 +96,7 @@ inline void bootstrap(const admin_call& call) {
 
 inline void trust(const admin_call& call) {
   call.node.trust(call.limit, [call](const expected<bool>& done) {
-    call.reply(done.map([&](bool) {
+    call.reply(done.transform([&](bool) {
       return json_answer({{"done", call.row.name},
                           {"name", call.before.name},
                           {"index", call.before.applied.value}});
@@ -184,13 +184,13 @@ inline void execute(const admin_call& call, const understudy::order& what) {
 }
 
 inline void get_settings(const admin_call& call) {
-  call.reply(call.node.settings().map(settings_as_json).map(json_answer));
+  call.reply(call.node.settings().transform(settings_as_json).transform(json_answer));
 }
 
 inline void put_settings(const admin_call& call) {
   const auto values = read_settings(call.asked.body);
   if (!values)
-    return call.reply(tl::unexpected{values.error()});
+    return call.reply(std::unexpected{values.error()});
   const auto make = [changes = *values](const admin_call& c, log_index at) {
     // This node may not have received the change yet.
     const auto own = c.node.status().rules;

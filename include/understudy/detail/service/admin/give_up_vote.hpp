@@ -90,7 +90,7 @@ void pin_until_relieved(Node& node, const member_status& own, interval limit,
     if (pinned)
       await_relief(node, std::chrono::steady_clock::now() + limit, finish);
     else if (pinned.error().code == errc::outcome_unknown)
-      finish(tl::unexpected{pinned.error()});
+      finish(std::unexpected{pinned.error()});
     else
       then(fail(errc::rejected, pinned.error().detail));
   };

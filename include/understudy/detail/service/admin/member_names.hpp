@@ -14,8 +14,8 @@
 #include <understudy/status/status.hpp>
 
 #include <nlohmann/json.hpp>
-#include <tl/expected.hpp>
 
+#include <expected>
 #include <string>
 #include <vector>
 
@@ -24,10 +24,10 @@ namespace understudy::web {
 /// Returns the member with this name or id. Fails if several members have the name.
 ///
 /// Members with the same name are usually a restarted node and its previous incarnation.
-[[nodiscard]] inline tl::expected<member_id, http_answer> member_called(const std::string& text,
-                                                                        const node_status& now) {
+[[nodiscard]] inline std::expected<member_id, http_answer> member_called(const std::string& text,
+                                                                         const node_status& now) {
   if (now.members.empty())
-    return tl::unexpected{error_answer(
+    return std::unexpected{error_answer(
         "no_leader", "this node does not know the members yet; try again, or use another node")};
   std::string ids;
   std::vector<std::string> names;
@@ -41,12 +41,12 @@ namespace understudy::web {
   }
   const auto quoted = "'" + understudy::detail::cut_text(text, 80) + "'";
   if (found.empty())
-    return tl::unexpected{error_answer("member_unknown", "no member has the name or id " + quoted
-                                                             + understudy::hint_at(text, names))};
+    return std::unexpected{error_answer("member_unknown", "no member has the name or id " + quoted
+                                                              + understudy::hint_at(text, names))};
   if (found.size() > 1)
-    return tl::unexpected{error_answer("member_ambiguous", std::to_string(found.size())
-                                                               + " members have the name " + quoted
-                                                               + "; use one of the ids " + ids)};
+    return std::unexpected{error_answer("member_ambiguous", std::to_string(found.size())
+                                                                + " members have the name " + quoted
+                                                                + "; use one of the ids " + ids)};
   return found.front();
 }
 

@@ -30,7 +30,7 @@ public:
   /// The text is public, because it describes the caller's own input.
   void note(failure why) {
     if (status_)
-      status_ = tl::unexpected{understudy::detail::published(std::move(why))};
+      status_ = std::unexpected{understudy::detail::published(std::move(why))};
   }
 
   [[nodiscard]] const expected<void>& status() const { return status_; }

@@ -32,7 +32,7 @@ public:
       return read;
     return protocol::parse_host_and_port(place)
         .and_then([&](const auto& at) { return http_server::bind(loop, at, limits, counters); })
-        .map([&](http_server bound) {
+        .transform([&](http_server bound) {
           if (secrets.demands_tls())
             bound.demand_tls([this] { return secrets.certificate(); });
           url = url_of(secrets.options(), bound.address(), host);

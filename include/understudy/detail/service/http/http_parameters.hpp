@@ -32,7 +32,7 @@ inline constexpr interval limit_default = std::chrono::seconds{10};
 inline constexpr double limit_seconds_max = 60;
 inline constexpr double age_seconds_max = 86'400;
 
-[[nodiscard]] inline tl::unexpected<failure> bad_parameter(std::string why) {
+[[nodiscard]] inline std::unexpected<failure> bad_parameter(std::string why) {
   return fail_publicly(errc::invalid_option, std::move(why));
 }
 
@@ -114,7 +114,7 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
                                                                 const std::string& text) {
   const auto number = number_of(name, text);
   if (!number)
-    return tl::unexpected{number.error()};
+    return std::unexpected{number.error()};
   if (*number == 0 || !std::in_range<std::uint32_t>(*number))
     return bad_parameter(name + " must be from 1 to 4294967295, but is " + std::to_string(*number));
   return static_cast<std::uint32_t>(*number);
@@ -142,10 +142,10 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
   if (at_least) {
     const auto index = number_of("at_least", *at_least);
     if (!index)
-      return tl::unexpected{index.error()};
+      return std::unexpected{index.error()};
     how.at_least = {*index};
   }
-  return seconds_of(asked, "max_age", age_seconds_max, interval{0}).map([&](interval age) {
+  return seconds_of(asked, "max_age", age_seconds_max, interval{0}).transform([&](interval age) {
     how.age_max = age;
     return how;
   });

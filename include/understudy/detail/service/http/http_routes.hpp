@@ -53,7 +53,7 @@ namespace detail {
 
 /// Returns the route of a request, or the response that refuses it.
 template <class Routes>
-[[nodiscard]] tl::expected<const typename Routes::value_type*, http_answer>
+[[nodiscard]] std::expected<const typename Routes::value_type*, http_answer>
 find_route(const Routes& routes, const http_request& asked) {
   std::string allowed;
   const auto method = asked.method == "HEAD" ? std::string{"GET"} : asked.method;
@@ -66,14 +66,14 @@ find_route(const Routes& routes, const http_request& asked) {
     }
     if (method != "GET")
       if (const auto good = check_write_headers(asked); !good)
-        return tl::unexpected{error_answer(good.error())};
+        return std::unexpected{error_answer(good.error())};
     return &r;
   }
   if (allowed.empty())
-    return tl::unexpected{
+    return std::unexpected{
         error_answer("no_such_route", "the path '" + understudy::detail::cut_text(asked.path, 80)
                                           + "' does not exist; GET / lists all paths")};
-  return tl::unexpected{detail::wrong_method(allowed)};
+  return std::unexpected{detail::wrong_method(allowed)};
 }
 
 /// Returns the routes as a table for the manual.

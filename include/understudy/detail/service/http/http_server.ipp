@@ -188,7 +188,7 @@ UNDERSTUDY_SEAM http_server::~http_server() {
 UNDERSTUDY_SEAM expected<http_server> http_server::bind(io_loop& loop, const protocol::endpoint& at,
                                                         const http_limits& limits,
                                                         http_counters& counters) {
-  return detail::listen_at(loop.context(), at).map([&](tcp::acceptor listener) {
+  return detail::listen_at(loop.context(), at).transform([&](tcp::acceptor listener) {
     return http_server{
         std::make_shared<acceptor>(loop, std::move(listener), at.host, limits, counters)};
   });

@@ -119,7 +119,7 @@ private:
       });
     const std::lock_guard lock{mutex_};
     to = std::move(next);
-    return read.map([](const auto&) {});
+    return read.transform([](const auto&) {});
   }
 
   expected<void> load_certificate() {
@@ -127,7 +127,7 @@ private:
       return {};
     auto next = tls_context::load_for_server(from_.certificate, from_.key);
     if (!next)
-      return tl::unexpected{std::move(next.error())};
+      return std::unexpected{std::move(next.error())};
     const std::lock_guard lock{mutex_};
     // A node can start without a correct clock.
     if (const auto why = next->complaint_about_dates(); certificate_ && !why.empty())

@@ -64,7 +64,7 @@ namespace understudy::web::http_sessions {
 /// Returns the session of a token. Fails with `session_unknown` unless it is from `cluster`.
 [[nodiscard]] inline expected<session_id> session_of(const std::string& token, cluster_id cluster) {
   if (auto known = check_known(cluster); !known)
-    return tl::unexpected{std::move(known.error())};
+    return std::unexpected{std::move(known.error())};
   if (const auto session = read_session_token(cluster, token))
     return *session;
   return fail_publicly(errc::session_unknown, "'" + understudy::detail::cut_text(token, 80)
@@ -85,13 +85,13 @@ namespace understudy::web::http_sessions {
     return bad_parameter("Understudy-Session and Understudy-Number must be sent together");
   const auto session = session_of(*token, cluster);
   if (!session)
-    return tl::unexpected{session.error()};
+    return std::unexpected{session.error()};
   const auto own = number_of("Understudy-Number", *number);
   if (!own)
-    return tl::unexpected{own.error()};
+    return std::unexpected{own.error()};
   const auto answered = number_of("Understudy-Answered-Below", below.value_or(*number));
   if (!answered)
-    return tl::unexpected{answered.error()};
+    return std::unexpected{answered.error()};
   if (*own == 0)
     return bad_parameter("Understudy-Number must be at least 1");
   if (*answered > *own)

@@ -97,7 +97,7 @@ namespace detail {
   const auto content = security::read_file("token", path, security::readable_by::this_process,
                                            token_file_bytes_max);
   if (!content)
-    return tl::unexpected{content.error()};
+    return std::unexpected{content.error()};
   return detail::tokens_in({reinterpret_cast<const char*>(content->view().data()), content->size()},
                            path);
 }

@@ -87,10 +87,11 @@ inline void add_stream(catalog& to, const std::string& name, const std::string& 
   if (offer.size() == begin + topics_path.size())
     return fail_publicly(errc::invalid_option,
                          "'" + offer + "' must end with the name of a topic, or with *");
-  return all.find_topics(offer.substr(0, begin > 0 ? begin - 1 : 0)).map([&](catalog_entry found) {
-    found.name = offer.substr(begin);
-    return found;
-  });
+  return all.find_topics(offer.substr(0, begin > 0 ? begin - 1 : 0))
+      .transform([&](catalog_entry found) {
+        found.name = offer.substr(begin);
+        return found;
+      });
 }
 
 /// A member whose tag repeats the name of an earlier tag ends with its number.
@@ -164,7 +165,7 @@ UNDERSTUDY_SEAM expected<catalog_entry> catalog::find(std::string_view name) con
       if (name != message.name && !name.ends_with(':' + message.name))
         continue;
       return find_mailboxes(name == message.name ? "" : name.substr(0, name.find(':')))
-          .map([&](const named_member& boxes) {
+          .transform([&](const named_member& boxes) {
             message.member = boxes.number;
             return message;
           });
@@ -270,7 +271,7 @@ UNDERSTUDY_SEAM expected<converted_value> catalog_entry::encode(const std::strin
   if (is == sort::message) // `mailboxes` accepts any bytes
     if (auto good = understudy::detail::decode_request(types->messages, made->data, "the message");
         !good)
-      return tl::unexpected{std::move(good.error())};
+      return std::unexpected{std::move(good.error())};
   return made;
 }
 

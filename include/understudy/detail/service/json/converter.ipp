@@ -25,7 +25,7 @@ UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& typ
       = text == "{}" ? json_tree{json_tree::kind::object} // the body of most queries
                      : check_json(text, values_max).and_then([&] { return parse_json_tree(text); });
   if (!given)
-    return tl::unexpected{given.error()};
+    return std::unexpected{given.error()};
   try {
     for (converted_value made;;) {
       json_reader reader{made.version, 10 * values_max};
@@ -36,7 +36,7 @@ UNDERSTUDY_SEAM expected<converted_value> bytes_from_json(const description& typ
       made = {.version = reader.needed, .newest = reader.newest};
     }
   } catch (conversion_failure& failed) {
-    return tl::unexpected{std::move(failed.why)};
+    return std::unexpected{std::move(failed.why)};
   } catch (...) {
     return fail_publicly(errc::undecodable, "a missing field has no usable initial value");
   }
@@ -89,7 +89,7 @@ UNDERSTUDY_SEAM expected<std::string> json_field(std::string_view name, const de
       return '"' + std::string{name} + "_bytes\":\"" + to_base64(bytes{data}.text()) + '"';
     }
   } catch (conversion_failure& failed) {
-    return tl::unexpected{std::move(failed.why)};
+    return std::unexpected{std::move(failed.why)};
   }
 }
 

@@ -119,13 +119,13 @@ struct given_state : converted_value {
   kind = &kind->in(version);
   auto made = bytes_from_json(*kind->state, json, true);
   if (!made)
-    return tl::unexpected{std::move(made.error())};
+    return std::unexpected{std::move(made.error())};
   try {
     field_checker{is_new}.check(*kind->state, parse_json_tree(json).value());
     const wire::detail::any_value state{*kind->types->state};
     return wire::detail::decode_value_in(made->version, made->data.view(), "the state",
                                          state.reader())
-        .map([&] {
+        .transform([&] {
           const understudy::detail::entry_fields fields{state.view()};
           given_state own{*made,
                           fields.take_changes(nullptr, 0, understudy::detail::encode_kind_state),
@@ -135,7 +135,7 @@ struct given_state : converted_value {
           return own;
         });
   } catch (const conversion_failure& failed) {
-    return tl::unexpected{failed.why};
+    return std::unexpected{failed.why};
   } catch (const std::exception& e) {
     return fail(errc::undecodable, std::string{"the kind cannot encode the state: "} + e.what());
   } catch (...) {

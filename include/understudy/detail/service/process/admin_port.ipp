@@ -114,7 +114,7 @@ struct admin_port::parts {
     if (!has_files())
       return {};
     return security::detail::start_file_watch([this] { reload(true); })
-        .map([this](std::jthread started) { renewal = std::move(started); });
+        .transform([this](std::jthread started) { renewal = std::move(started); });
   }
 
   void start(web::guarded_port& port, std::optional<web::admin_rules> rules) {
@@ -187,7 +187,8 @@ struct admin_port::parts {
   }
 
   void report(const expected<leave_result>& how) {
-    wish.answer(how.map([](const leave_result& end) { return leave_ended{end.how, end.detail}; }));
+    wish.answer(
+        how.transform([](const leave_result& end) { return leave_ended{end.how, end.detail}; }));
   }
 
   const admin_options options;
@@ -210,18 +211,18 @@ UNDERSTUDY_SEAM expected<void> admin_port::check(const admin_options& options) {
   return detail::one_failure(web::complaints_about_ports(options, "understudy.", "probes"))
       .and_then([&] { return web::port_secrets{options.probe_access}.load(); })
       .and_then([&] { return web::port_secrets{options.access}.load(); })
-      .and_then([&] { return parts::offers_of(options).map([](const auto&) {}); });
+      .and_then([&] { return parts::offers_of(options).transform([](const auto&) {}); });
 }
 
 UNDERSTUDY_SEAM expected<admin_port> admin_port::open(admin_options options) {
   auto offers = check(options).and_then([&] { return parts::offers_of(options); });
   if (!offers)
-    return tl::unexpected{std::move(offers.error())};
+    return std::unexpected{std::move(offers.error())};
   for (const auto& one : *offers)
     parts::log_obscure_parts(one, options.log);
   auto all = std::make_unique<parts>(std::move(options), std::move(*offers));
   if (auto done = all->bind().and_then([&] { return all->follow_files(); }); !done)
-    return tl::unexpected{std::move(done.error())};
+    return std::unexpected{std::move(done.error())};
   all->start(all->probes, {});
   all->start(all->admin, {{all->admin.url, web::is_open_to_readers}});
   return admin_port{std::move(all)};

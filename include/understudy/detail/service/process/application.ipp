@@ -136,7 +136,7 @@ public:
       if (const std::lock_guard lock{mutex_}; next)
         body_ = next->body().shared_from_this();
       if (std::exchange(is_first, false))
-        first_.set_value(next.map([](const auto&) {}));
+        first_.set_value(next.transform([](const auto&) {}));
     };
     end_ = std::async(std::launch::async, [this, &system]() noexcept {
       return static_cast<int>(process_.run(system, [](web::exit_code) {}));
@@ -166,13 +166,13 @@ private:
 start_application(caf::actor_system& system, service_options options, const application& what) {
   const auto good = options.verify.empty() ? complete(options, what) : verify_backup(options, what);
   if (!good)
-    return tl::unexpected{good.error()};
+    return std::unexpected{good.error()};
   if (!options.verify.empty())
     return fail(errc::stopped, "the backup is verified, and no node was started");
   fill_standard_streams();
   raise_file_limit();
   const auto made = std::make_shared<process_thread>(std::move(options), what);
-  return made->start(system).map([&] { return std::shared_ptr<service_thread>{made}; });
+  return made->start(system).transform([&] { return std::shared_ptr<service_thread>{made}; });
 }
 
 [[nodiscard]] UNDERSTUDY_SEAM int run_application(caf::actor_system_config& config,

@@ -95,7 +95,7 @@ private:
     try {
       what.start(run_);
       return true;
-    } catch (const tl::bad_expected_access<failure>& thrown) {
+    } catch (const std::bad_expected_access<failure>& thrown) {
       log_failure(main_.log, "application_failed", thrown.error());
     } catch (...) {
       log_failure(main_.log, "application_failed", {errc::stopped, *thrown_by([] { throw; })});

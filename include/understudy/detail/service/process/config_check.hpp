@@ -75,7 +75,7 @@ namespace understudy::detail {
 /// Returns true if `directory` exists, and has no data of a node.
 [[nodiscard]] inline bool is_unused(const std::string& directory) {
   const auto opened = storage::posix_directory::open(directory, storage::access::look);
-  return opened && storage::survey_of(**opened).map(&storage::survey::empty).value_or(false);
+  return opened && storage::survey_of(**opened).transform(&storage::survey::empty).value_or(false);
 }
 
 /// Returns the faults that a valid command line would show only during or after the start.

@@ -42,7 +42,7 @@ inline void require_kinds(const state_check& kinds, application_run& run) {
   const auto got = result.get();
   if (const auto good = got ? kinds.judge(got->body) : expected<void>{}; !good) {
     if (good.error().code == errc::service_mismatch)
-      throw tl::bad_expected_access<failure>{good.error()};
+      throw std::bad_expected_access<failure>{good.error()};
     const auto refusal
         = std::make_shared<node_guests::condition>([why = good.error().detail] { return why; });
     run.kept.push_back(refusal);

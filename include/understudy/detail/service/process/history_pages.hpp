@@ -99,7 +99,7 @@ public:
     };
     return owners_.follow(log, last)
         .and_then([&] { return entry_reader{log}.visit_from(filter.from, add); })
-        .map([&] {
+        .transform([&] {
           return "{\"first\":" + std::to_string(covered.next().value)
                  + ",\"last\":" + std::to_string(last.value)
                  + ",\"next\":" + (next == log_index{} ? "null" : std::to_string(next.value))

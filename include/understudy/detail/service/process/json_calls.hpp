@@ -118,7 +118,7 @@ public:
                   const std::function<void(expected<bytes>)>& then) {
     what.timeout = limit_default;
     port_of(member).ask(std::move(what), {}, [then](const auto& got) {
-      then(got.map([](const auto& found) { return found.body.value_or(bytes{}); }));
+      then(got.transform([](const auto& found) { return found.body.value_or(bytes{}); }));
     });
   }
 
@@ -136,7 +136,7 @@ public:
         = wire::address_request(member, wire::encode_request(fetch_events::tag, what, 1));
     send(understudy::detail::query_for(body, {}), std::chrono::seconds{4},
          [then = std::move(then)](const expected<understudy::reply>& got) {
-           const auto read = got.map(&understudy::reply::body).and_then(decode_reply<fetch_events>);
+           const auto read = understudy::detail::decode_result<fetch_events>(got);
            then(read && !read->pages.empty() && read->pages[0].events.empty());
          });
   }
@@ -318,7 +318,7 @@ private:
 
   [[nodiscard]] static reply_taker without_reply(done_taker then) {
     return [then = std::move(then)](const expected<understudy::reply>& got) {
-      then(got ? expected<void>{} : tl::unexpected{got.error()});
+      then(got ? expected<void>{} : std::unexpected{got.error()});
     };
   }
 

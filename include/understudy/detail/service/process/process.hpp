@@ -112,7 +112,7 @@ private:
 
   exit_code refuse(exit_code status, std::string_view event, const failure& why) {
     log_failure(main_.log, event, why);
-    on_start(tl::unexpected{why});
+    on_start(std::unexpected{why});
     return status;
   }
 
@@ -188,11 +188,11 @@ private:
     const auto& service = machine.machine->kind().service;
     if (first_life_) // afterwards the cluster exists
       if (auto done = add_first_data(made, options_, service, main_.log, status); !done)
-        return tl::unexpected{std::move(done.error())};
+        return std::unexpected{std::move(done.error())};
     if (made.expect > 0 && !options_.restore.empty()) // the nodes choose the node that restores
       made.restore = options_.restore;
     const auto started = understudy::start_node(system, std::move(made), std::move(machine));
-    return started.map([](const auto& body) { return any_node{body}; });
+    return started.transform([](const auto& body) { return any_node{body}; });
   }
 
   void listen_to(node_options& made) {

@@ -33,13 +33,13 @@ namespace detail {
               return archive_retired_files(*held).and_then([&] { return survey_of(*held); });
             });
   if (!files)
-    return tl::unexpected{files.error()};
+    return std::unexpected{files.error()};
   if (!files->snapshots.empty())
     return files->snapshots.front().index;
   // An interrupted restore leaves a store without a cluster.
   const auto own = understudy::open_remains(directory);
   if (!own && own.error().code != errc::storage_missing)
-    return tl::unexpected{own.error()};
+    return std::unexpected{own.error()};
   if (own && own->members().content)
     return own->last().index;
   const auto previous = understudy::find_head_start(directory);
@@ -66,7 +66,7 @@ namespace detail {
                                                    exit_code& status) {
   const auto index = o.restore.empty() ? log_index{} : detail::stored_index(node.directory);
   if (!index)
-    return tl::unexpected{index.error()};
+    return std::unexpected{index.error()};
   const auto advice = "set " + o.directory_option + " to an empty directory";
   if (index->value != 0) {
     if (*index < log_index{recovery_jump_min}) // a restore skips all lower indexes
@@ -89,7 +89,7 @@ namespace detail {
                   : open_remains(source, node.on_loading);
   if (!left)
     status = exit_code::bad_options;
-  return left.map([&](remains& data) {
+  return left.transform([&](remains& data) {
     if (check_service(data, service) && detail::awaits_operator(node, source)) {
       node.expect = 1; // so it waits as several nodes do
       node.restore = source;

@@ -54,7 +54,7 @@ struct change<M> {
   [[nodiscard]] static expected<change> decode(const applied_command& from) {
     const auto parts = wire::split_change(from);
     if (!parts)
-      return tl::unexpected{parts.error()};
+      return std::unexpected{parts.error()};
     change to;
     to.index = from.index;
     to.stamp = from.stamp;
@@ -62,7 +62,7 @@ struct change<M> {
     for (const auto& part : *parts) {
       auto added = part.member == wire::whole_machine ? to.add_own(part) : to.add(part, from);
       if (!added)
-        return tl::unexpected{std::move(added.error())};
+        return std::unexpected{std::move(added.error())};
     }
     return to;
   }
@@ -73,7 +73,7 @@ private:
   [[nodiscard]] expected<void> add(const wire::member_part& part, const applied_command& whole) {
     const auto read = [&]<class Tag>(Tag) {
       return decode_change<typename Tag::machine>(wire::change_of(part, whole))
-          .map([&](change<typename Tag::machine>&& one) {
+          .transform([&](change<typename Tag::machine>&& one) {
             std::get<index_in<Tag, tags>>(members_).push_back(std::move(one));
           });
     };
@@ -86,7 +86,7 @@ private:
         what = applied<C>{own};
         return {};
       }
-      return decode_reply<C>(part.reply).map([&](typename C::reply&& result) {
+      return decode_reply<C>(part.reply).transform([&](typename C::reply&& result) {
         what = applied<C>{own, std::move(result)};
       });
     };

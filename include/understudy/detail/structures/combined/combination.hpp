@@ -107,9 +107,8 @@ template <class M> struct combination {
       return true;
     };
     std::vector<bytes> carried;
-    return visit_one(typename M::commands{}, command, "command", keep, carried).map([&](bool) {
-      return std::move(*found);
-    });
+    return visit_one(typename M::commands{}, command, "command", keep, carried)
+        .transform([&](bool) { return std::move(*found); });
   }
 
   [[nodiscard]] static std::uint32_t since_in(const bytes& command, std::uint32_t protocol) {
@@ -326,7 +325,7 @@ private:
             run.carried->verdicts = wire::encode(reply.verdicts);
             return wire::encode_layered(reply);
           } catch (const refusal& refused) {
-            return tl::unexpected{refused.why()};
+            return std::unexpected{refused.why()};
           }
         });
   }
@@ -367,9 +366,9 @@ private:
   [[nodiscard]] static expected<void> apply_carried(const entry_run& run, const bytes& marked) {
     const auto [command, must_be_met] = command_group::part::in(marked);
     if (since_in(command, run.protocol) > run.version)
-      return tl::unexpected{caused_by(cause::needs_switch, errc::version_not_in_use,
-                                      "it needs a newer version of the state machine than "
-                                          + std::to_string(run.version))};
+      return std::unexpected{caused_by(cause::needs_switch, errc::version_not_in_use,
+                                       "it needs a newer version of the state machine than "
+                                           + std::to_string(run.version))};
     bytes report;
     expected<bytes> done;
     try {
@@ -384,9 +383,9 @@ private:
     if (!done && done.error().code == errc::undecodable)
       throw carried_failure{name_of(command), done.error().detail};
     if (done && must_be_met && is_unmet(command, *done))
-      return tl::unexpected{caused_by(cause::unmet_condition, errc::rejected,
-                                      "a bound or a condition is not met in " + name_of(command))};
-    return std::move(done).map([&](bytes reply) {
+      return std::unexpected{caused_by(cause::unmet_condition, errc::rejected,
+                                       "a bound or a condition is not met in " + name_of(command))};
+    return std::move(done).transform([&](bytes reply) {
       run.carried->applied.push_back({command, std::move(reply), std::move(report)});
     });
   }
@@ -448,7 +447,7 @@ private:
   template <class Tag>
   [[nodiscard]] static expected<void> require(needed_versions needs, std::uint32_t version) {
     if (versions<Tag>::first_for(needs) > version)
-      return tl::unexpected{versions<Tag>::lack_of(needs, version)};
+      return std::unexpected{versions<Tag>::lack_of(needs, version)};
     return {};
   }
 
@@ -465,7 +464,7 @@ private:
       return reply;
     } catch (const refusal& refused) {
       all.undo(refused);
-      return tl::unexpected{refused.why()};
+      return std::unexpected{refused.why()};
     }
   }
 

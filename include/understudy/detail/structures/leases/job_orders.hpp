@@ -65,7 +65,7 @@ private:
 
   [[nodiscard]] auto taker(const lease_link& own) {
     return [this, own](const auto& got) {
-      this->take(got ? expected<bool>{is_done(got->value)} : tl::unexpected{got.error()}, own);
+      this->take(got ? expected<bool>{is_done(got->value)} : std::unexpected{got.error()}, own);
     };
   }
 
@@ -78,14 +78,14 @@ private:
     if (ending_ && verdict_)
       judge_ending(done);
     own.take_result(
-        done.map([&](bool lasts) { return lease_reply{lasts ? token_ : fencing_token{}}; }));
+        done.transform([&](bool lasts) { return lease_reply{lasts ? token_ : fencing_token{}}; }));
   }
 
   /// After a refusal, the claim ends with the nearest command that every queue accepts.
   void judge_ending(const expected<bool>& done) {
     if (!done && contender::is_final(done.error().code)) {
       if (ending_->what != kind::put_back || ending_->delay != interval{0})
-        verdict_ = tl::unexpected{done.error()};
+        verdict_ = std::unexpected{done.error()};
       ending_ = job_ending{ending_->what == kind::put_back ? kind::withdraw : kind::retry};
     } else if (!done) {
       is_in_doubt_ = is_in_doubt_ || contender::may_have_effect(done.error().code);
@@ -114,7 +114,7 @@ public:
       else if (is_reply_lost(got.error().code) && call.what == lease_call::kind::ask)
         this->fetch(call, own);
       else
-        own.take_result(tl::unexpected{got.error()});
+        own.take_result(std::unexpected{got.error()});
     };
     send_command<Queue>(request, call,
                         [&](const auto& what) { own.call<Queue>(what, call.deadline, then); });

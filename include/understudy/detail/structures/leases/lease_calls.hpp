@@ -51,7 +51,7 @@ public:
     finish(fail_publicly(errc::stopped, "the node or client has stopped"));
   }
 
-  bool fail_wait(failure why) final { return finish(tl::unexpected{std::move(why)}); }
+  bool fail_wait(failure why) final { return finish(std::unexpected{std::move(why)}); }
 
 protected:
   /// Returns false if the wait has ended before.

@@ -47,7 +47,7 @@ struct lease_link {
   void take_result(const expected<lease_reply>& result) const;
   /// Fails the open call without a command.
   void refuse_call(const failure& why) const {
-    post_while_open([own = *this, why] { own.take_result(tl::unexpected{why}); });
+    post_while_open([own = *this, why] { own.take_result(std::unexpected{why}); });
   }
   /// Runs a further order, for a lease that this order has got.
   [[nodiscard]] lease_link keep(std::shared_ptr<lease_order> order, const contender& state) const;

@@ -185,7 +185,7 @@ private:
       return expected<void>{};
     };
     const auto done = [next, to = link_to({})](const expected<void>& good) {
-      post(to, [all = good.map([&] { return std::move(*next); })](lease_handler& self) {
+      post(to, [all = good.transform([&] { return std::move(*next); })](lease_handler& self) {
         self.pool_.on_changes(all, lease_clock_now());
       });
     };

@@ -21,7 +21,7 @@ void send_lock_call(const lock_request<Key>& request, const lease_call& call,
     if (got)
       own.take_result(as_lease_reply(got->value, got->receipt.index));
     else
-      own.take_result(tl::unexpected{got.error()});
+      own.take_result(std::unexpected{got.error()});
   };
   send_command<Locks>(request, call,
                       [&](const auto& what) { own.call<Locks>(what, call.deadline, take); });

@@ -87,7 +87,7 @@ public:
   template <class Q, class Then>
   void poll(bytes encoded, Then then, std::optional<log_index> after = {}) {
     send(std::move(encoded), after, [this, then](const expected<reply>& got, instant now) {
-      auto value = got.map(&reply::body).and_then(decode_reply<Q>);
+      auto value = decode_result<Q>(got);
       if (!value) {
         then(value, log_index{}, now);
         return on_failure(value.error(), now);

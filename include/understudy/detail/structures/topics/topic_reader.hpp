@@ -373,7 +373,7 @@ private:
 
   void on_pages(lane& by, const std::vector<want>& sent, const expected<reply>& result,
                 instant now) {
-    const auto got = result.map(&reply::body).and_then(decode_reply<fetch_events>);
+    const auto got = decode_result<fetch_events>(result);
     by.is_open = false;
     by.pause.on_result(got ? errc::none : got.error().code, now);
     for (std::size_t i = 0; i < sent.size() && (!got || i < got->pages.size()); ++i) {

@@ -227,8 +227,8 @@ public:
   }
 
   /// Returns an error such as "write to segment-1: no space left (simulated)".
-  [[nodiscard]] static tl::unexpected<failure> refused(disk_call call, std::string_view name,
-                                                       const call_refusal& no) {
+  [[nodiscard]] static std::unexpected<failure> refused(disk_call call, std::string_view name,
+                                                        const call_refusal& no) {
     return fail(no.code, std::string{to_string(call)} + ' ' + std::string{name} + ": "
                              + std::string{no.why} + " (simulated)");
   }

@@ -286,7 +286,7 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   const auto path_of = [&](std::uint32_t v) { return (directory / file_name_of(v)).string(); };
   const auto versions = versions_in(directory);
   if (!versions)
-    return tl::unexpected{versions.error()};
+    return std::unexpected{versions.error()};
   const auto known = version_to_record(*current.blank, *versions);
   const std::string counter
       = current.blank->kind().common_from > 0 ? "service_version" : "machine_version";
@@ -302,7 +302,7 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   for (const auto version : *versions) {
     auto stored = read_release_file(path_of(version));
     if (!stored)
-      return tl::unexpected{stored.error()};
+      return std::unexpected{stored.error()};
     if (!current.kinds.add_layouts && std::ranges::any_of(*stored, records_kind))
       return fail(errc::version_unsupported,
                   path_of(version) + " records kinds: call check_compatibility<Machine, Kinds...>");
@@ -337,7 +337,7 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
   compatibility found{*versions, newest_lines.size() != before, warn_of_update(current, *versions)};
   if (!found.wrote)
     return found;
-  return write_release_file(path_of(known), newest_lines).map([&] { return found; });
+  return write_release_file(path_of(known), newest_lines).transform([&] { return found; });
 }
 
 UNDERSTUDY_SEAM std::string short_name(const std::type_info& type) {

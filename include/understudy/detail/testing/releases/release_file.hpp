@@ -47,7 +47,7 @@ using release_lines = std::vector<release_line>;
 [[nodiscard]] inline expected<release_lines> read_release_file(const std::string& path) {
   const auto text = read_text_file(path);
   if (!text)
-    return tl::unexpected{text.error()};
+    return std::unexpected{text.error()};
   release_lines lines;
   std::string_view rest = *text;
   for (std::size_t number = 1; !rest.empty(); ++number) {

@@ -43,7 +43,7 @@ public:
   [[nodiscard]] expected<bytes> encoded_result(ticket id) const {
     const auto* known = calls_.answer(id);
     UNDERSTUDY_ASSERT(known, "the call has been answered");
-    return known->map([](const reply& one) { return one.body; });
+    return known->transform([](const reply& one) { return one.body; });
   }
 
   [[nodiscard]] std::size_t open_calls() const { return calls_.open_count(); }

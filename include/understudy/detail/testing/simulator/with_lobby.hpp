@@ -56,7 +56,7 @@ private:
 
   [[nodiscard]] static std::function<void(const local_call&, failure)> refuser(outbox& out) {
     return [&out](const local_call& call, failure why) {
-      out.tell(local_answer{call.id, tl::unexpected{std::move(why)}});
+      out.tell(local_answer{call.id, std::unexpected{std::move(why)}});
     };
   }
 

@@ -223,7 +223,7 @@ private:
       return fail(std::exchange(next_error, errc::none), "from the test");
     if (const auto* asked = std::get_if<query>(&what)) {
       return answer_query(machine, asked->body, {now.index, now.stamp}, used)
-          .map([this](const bytes& body) { return reply{body, {now.index.value - lag}}; });
+          .transform([this](const bytes& body) { return reply{body, {now.index.value - lag}}; });
     }
     const auto& body = std::get<command>(what).body;
     if (body.size() > std::size_t{1} << 20) {
@@ -233,7 +233,7 @@ private:
     if (!gate(std::get<command>(what)))
       return fail(gate_error, "from the test");
     ++now.index;
-    return apply_command(machine, body, now).map(as_reply);
+    return apply_command(machine, body, now).transform(as_reply);
   }
 };
 

@@ -74,11 +74,10 @@ struct updatable_mailboxes : structures::mailboxes {
   carrier::reply apply(const carrier& what, const applied_at& at) {
     return apply_carrier(what, at, [&](std::span<const bytes> submitted) -> expected<void> {
       try {
-        return wire::decode<mail::letter>(submitted[0].view()).map([&](const mail::letter& one) {
-          mailboxes::apply(one, at);
-        });
+        return wire::decode<mail::letter>(submitted[0].view())
+            .transform([&](const mail::letter& one) { mailboxes::apply(one, at); });
       } catch (const refusal& refused) {
-        return tl::unexpected{refused.why()};
+        return std::unexpected{refused.why()};
       }
     });
   }

@@ -200,7 +200,7 @@ private:
           return structures::lease_reply{token, false, got->index};
         };
         if (lease_ && holder == holder_)
-          lease_->on_result(got.map(&reply::body).and_then(decode_reply<mail::join>).map(as_lease),
+          lease_->on_result(understudy::detail::decode_result<mail::join>(got).transform(as_lease),
                             time);
       };
       const auto send = [this, due, take] {
@@ -224,7 +224,7 @@ private:
       return await_switch(deadline, join, refuse);
     const auto what = encode_query<structures::mailboxes>(mail::get_usage{});
     call(query{what}, deadline, [=, this](const expected<reply>& got, instant time) {
-      const auto found = got.map(&reply::body).and_then(decode_reply<mail::get_usage>);
+      const auto found = understudy::detail::decode_result<mail::get_usage>(got);
       if (found && terms.checks_node)
         fitness_.on_caught_up();
       if (found && found->hosts == 0 && terms.joins == terms.if_alone)
@@ -238,7 +238,7 @@ private:
   void await_switch(interval deadline, const std::function<void()>& join, const taker& refuse) {
     const auto what = encode_query<structures::mailboxes>(mail::take_guarded{});
     call(query{what}, deadline, [join, refuse](const expected<reply>& got, instant time) {
-      const auto found = got.map(&reply::body).and_then(decode_reply<mail::take_guarded>);
+      const auto found = understudy::detail::decode_result<mail::take_guarded>(got);
       if (found && found->format >= 6)
         join();
       else

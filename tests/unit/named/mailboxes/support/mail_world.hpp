@@ -196,7 +196,7 @@ private:
   }
 
   void answer(const expected<bytes>& result, const taker& then) {
-    schedule(latency(), [then, got = result.map([this](const bytes& body) {
+    schedule(latency(), [then, got = result.transform([this](const bytes& body) {
                return reply{body, index_};
              })] { then(got); });
   }

@@ -105,9 +105,8 @@ template <class T> understudy::expected<T> from_json(const std::string& text) {
   return understudy::web::detail::bytes_from_json(described<T>(), text)
       .and_then([](const auto& made) {
         T value{};
-        return understudy::wire::decode_in(made.version, made.data.view(), "value", value).map([&] {
-          return value;
-        });
+        return understudy::wire::decode_in(made.version, made.data.view(), "value", value)
+            .transform([&] { return value; });
       });
 }
 

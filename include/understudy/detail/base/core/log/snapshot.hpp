@@ -67,7 +67,7 @@ struct snapshot {
     for (std::uint64_t offset = 0; offset < size();) {
       const auto piece = read(offset);
       if (!piece)
-        return tl::unexpected<failure>{piece.error()};
+        return std::unexpected<failure>{piece.error()};
       if (auto done = take(*piece); !done)
         return done;
       offset += piece->size();

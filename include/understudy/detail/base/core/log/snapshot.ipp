@@ -25,7 +25,7 @@ UNDERSTUDY_SEAM expected<snapshot> snapshot::loaded() const {
     return expected<void>{};
   });
   if (!done)
-    return tl::unexpected<failure>{done.error()};
+    return std::unexpected<failure>{done.error()};
   return snapshot{at, stamp, members, bytes::adopt(all, filled), digest};
 }
 

@@ -144,7 +144,7 @@ struct order_text {
   }
   const auto next = apply(now, *roster_change_of(what), {});
   if (!next)
-    return tl::unexpected{next.error()};
+    return std::unexpected{next.error()};
   if (seats(*next).count == 0 && seats(now).count > 0)
     return fail(errc::invalid_option, "no member would remain that may vote");
   return {};
@@ -208,7 +208,7 @@ public:
           s);
     complete_versions(what, *s.view.newest.content);
     if (auto good = judge(what, from, s.self, *s.view.newest.content); !good)
-      return answer(from, id, tl::unexpected{good.error()}, s);
+      return answer(from, id, std::unexpected{good.error()}, s);
     if (const auto* t = std::get_if<transfer_leadership>(&what))
       return begin_transfer(from, id, t->to, s);
     open_.push_back({.from = from, .id = id});
@@ -236,9 +236,9 @@ public:
     const auto over = *found;
     open_.erase(found);
     if (what.index.error().code == errc::not_leader)
-      send({over.from, over.id, tl::unexpected{what.index.error()}}, s);
+      send({over.from, over.id, std::unexpected{what.index.error()}}, s);
     else
-      answer(over.from, over.id, tl::unexpected{what.index.error()}, s);
+      answer(over.from, over.id, std::unexpected{what.index.error()}, s);
     return true;
   }
 

@@ -105,7 +105,7 @@ public:
   void abandon(const failure& why, monitor_context s) {
     for (auto& one : open_)
       if (!one.own)
-        finish(one, one.sent_to() ? fail(errc::outcome_unknown, why.detail) : tl::unexpected{why},
+        finish(one, one.sent_to() ? fail(errc::outcome_unknown, why.detail) : std::unexpected{why},
                s);
     std::erase_if(open_, [](const open_order& o) { return !o.own; });
   }

@@ -73,7 +73,7 @@ first_roster(std::vector<const founding_report*> founders, const monitor_inputs&
                       ? admission_ruling{}
                       : rule_on(founder->self, next, options.admission);
     if (ruling.verdict == admission_verdict::refuse)
-      return tl::unexpected{detail::partly_public(
+      return std::unexpected{detail::partly_public(
           errc::not_admitted, "the admission policy refuses " + founder->self.name,
           ": " + ruling.reason)};
     next.members.push_back(founder->self);
@@ -90,7 +90,7 @@ first_roster(std::vector<const founding_report*> founders, const monitor_inputs&
       next.voters.push_back(seated.id);
   if (before)
     if (auto good = detail::replace_lost(next, *before); !good)
-      return tl::unexpected<failure>{std::move(good.error())};
+      return std::unexpected<failure>{std::move(good.error())};
   return first_roster_result{
       std::make_shared<const configuration>(detail::pin_in_memory(std::move(next))), !before};
 }

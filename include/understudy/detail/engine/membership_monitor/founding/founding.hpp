@@ -115,7 +115,7 @@ public:
   /// Ends that wait. Fails unless all seeds have just replied that they know no cluster.
   [[nodiscard]] expected<void> release(const seeds& seed_list, instant now) {
     if (auto why = silence(seed_list, now); why.code != errc::none)
-      return tl::unexpected{std::move(why)};
+      return std::unexpected{std::move(why)};
     if (std::exchange(is_held_, false)) {
       asked_.clear(); // the seeds report other founders only to a founder
       obstacle_ = {};

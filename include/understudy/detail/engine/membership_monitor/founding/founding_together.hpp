@@ -93,7 +93,7 @@ public:
   /// Takes an operator's request. Fails unless exactly the expected nodes are here.
   [[nodiscard]] expected<void> release(const seeds& seed_list) {
     if (auto why = what_is_missing(seed_list, false); why.code != errc::none)
-      return tl::unexpected{std::move(why)};
+      return std::unexpected{std::move(why)};
     own_.bootstraps = true;
     return {};
   }

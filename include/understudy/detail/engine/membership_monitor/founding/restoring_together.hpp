@@ -68,7 +68,7 @@ public:
       return vote_for(nullptr);
     auto chosen = choose(seed_list, rival);
     if (chosen && options_->awaits_bootstrap && !own_.bootstraps)
-      chosen = tl::unexpected{detail::awaited_restore(describe((*chosen)->offer.backup))};
+      chosen = std::unexpected{detail::awaited_restore(describe((*chosen)->offer.backup))};
     vote_for(chosen.value_or(nullptr));
     obstacle_ = chosen ? failure{errc::no_leader, awaited_ + " is about to restore the backup"}
                        : chosen.error();
@@ -81,7 +81,7 @@ public:
 
   /// Takes an operator's request. Fails unless all expected nodes are here, with a usable backup.
   [[nodiscard]] expected<void> release(const seeds& seed_list) {
-    return choose(seed_list, {}).map([&](const restore_report*) { own_.bootstraps = true; });
+    return choose(seed_list, {}).transform([&](const restore_report*) { own_.bootstraps = true; });
   }
 
   /// Returns true while the node waits for a restore.
@@ -102,10 +102,10 @@ private:
       const auto is_awaited = [&](const restore_report* r) { return r->self.name == awaited_; };
       if (!awaited_.empty() && std::ranges::none_of(all, is_awaited))
         why.detail += "; " + awaited_ + " was chosen to restore the backup, and may still do so";
-      return tl::unexpected<failure>{std::move(why)};
+      return std::unexpected<failure>{std::move(why)};
     }
     if (rival)
-      return tl::unexpected<failure>{yielding_to(rival)};
+      return std::unexpected<failure>{yielding_to(rival)};
     return first_with_backup(all);
   }
 
