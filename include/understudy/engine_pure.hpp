@@ -10,6 +10,8 @@
 
 #include <understudy/detail/base/core/errors/error_counts.ipp>
 #include <understudy/detail/base/core/log/snapshot.ipp>
+#include <understudy/detail/base/core/text/formatted.ipp>
+#include <understudy/detail/base/core/text/utc_text.ipp>
 #include <understudy/detail/base/core/tools/bytes.ipp>
 #include <understudy/detail/base/core/versions/service_name.ipp>
 #include <understudy/detail/base/machine/kind_outline.ipp>

@@ -14,6 +14,7 @@
 ///
 /// Link `understudy::compiled_service`, or `understudy::service` for headers only.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/process/application.hpp>
 #include <understudy/service/admin_port.hpp>
@@ -139,7 +140,7 @@ private:
 
   void keep_threads(std::function<std::span<std::jthread>()> list, std::source_location at) {
     const auto threads = std::make_shared<detail::kept_threads>(
-        std::move(list), std::string{at.file_name()} + ':' + std::to_string(at.line()));
+        std::move(list), formatted("{}:{}", at.file_name(), at.line()));
     run_->kept.push_back(threads);
     run_->threads.push_back(threads.get());
   }

@@ -22,7 +22,7 @@ template <class Predicate>
   std::size_t live = 0;
   for (const auto& m : in.members) {
     if (m.status != standing::present || m.pinned || m.stopping
-        || !detail::contains(in.voters, m.id) || stay == in.rules.max_voters)
+        || !std::ranges::contains(in.voters, m.id) || stay == in.rules.max_voters)
       continue;
     ++stay;
     live += lives(m.id) ? 1u : 0u;
@@ -75,15 +75,15 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
   auto order = detail::ranked(in);
   if (in.voters.size() < detail::seat_count(order, in))
     return "a seat is empty, but a member could take it";
-  const auto sit = static_cast<std::size_t>(
-      std::ranges::count_if(order, [&](member_id id) { return detail::contains(in.voters, id); }));
+  const auto sit = static_cast<std::size_t>(std::ranges::count_if(
+      order, [&](member_id id) { return std::ranges::contains(in.voters, id); }));
   const bool one_too_many = sit > detail::seat_count(order, in);
   std::erase_if(order, [&](member_id id) { return !run.runs(id); });
   order.resize(detail::seat_count(order, in));
-  const bool has_successors
-      = std::ranges::any_of(order, [&](member_id id) { return !detail::contains(in.voters, id); });
+  const bool has_successors = std::ranges::any_of(
+      order, [&](member_id id) { return !std::ranges::contains(in.voters, id); });
   for (const auto& m : in.members) {
-    const bool votes = detail::contains(in.voters, m.id);
+    const bool votes = std::ranges::contains(in.voters, m.id);
     const bool needed = votes && !has_successors
                         && !(one_too_many && m.status == standing::present && !m.stopping);
     if (!run.runs(m.id) && !needed)
@@ -106,12 +106,12 @@ template <class Predicate> [[nodiscard]] bool can_decide(simulated_cluster& run,
     return who && !in.leader_zone.empty() && who->zone == in.leader_zone;
   };
   for (const auto voter : line) {
-    if (!detail::contains(in.voters, voter))
+    if (!std::ranges::contains(in.voters, voter))
       continue;
     if (is_preferred(voter) && !is_preferred(run.leader()))
       return run.name_of(voter) + " votes in the leader's zone, but does not lead";
     for (const auto other : line)
-      if (!detail::contains(in.voters, other) && detail::is_crowding(in, voter, other))
+      if (!std::ranges::contains(in.voters, other) && detail::is_crowding(in, voter, other))
         return run.name_of(other) + " should have the seat of " + run.name_of(voter);
   }
   return {};

@@ -18,6 +18,7 @@
 #include <CLI/CLI.hpp>
 
 #include <cstdint>
+#include <format>
 #include <iostream>
 #include <new>
 #include <optional>
@@ -48,7 +49,7 @@ std::string content_of(const std::string& file) {
 template <class Model> std::string told(const read_operations<Model>& all, std::size_t place) {
   const auto& asked = all.invocations[place];
   const auto& one = all.history[place];
-  auto text = "process " + std::to_string(asked.process) + " " + asked.function.text.substr(1);
+  auto text = std::format("process {} {}", asked.process, asked.function.text.substr(1));
   if (asked.key)
     text += " of " + asked.key->written();
   if constexpr (requires { one.reply->value; }) {
@@ -60,7 +61,7 @@ template <class Model> std::string told(const read_operations<Model>& all, std::
     text += one.call.what == text_call::kind::get ? " \"" + one.reply->text + '"'
                                                   : " " + asked.value.written();
   }
-  return text + " (line " + std::to_string(all.completions[place].line) + ")";
+  return std::format("{} (line {})", text, all.completions[place].line);
 }
 
 template <class Model>

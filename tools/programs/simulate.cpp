@@ -20,6 +20,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <iomanip>
 #include <iostream>
 #include <string>
@@ -83,7 +84,7 @@ int measure_speed() {
   simulation<tally> run{{.rules = {.max_voters = 5}}, 1};
   run.found("n1");
   for (int i = 2; i <= 8; ++i) {
-    run.enter("n" + std::to_string(i));
+    run.enter(std::format("n{}", i));
     run.run_for(1s);
   }
   const auto events_before = run.trace().count();

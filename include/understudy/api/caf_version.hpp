@@ -9,6 +9,7 @@
 /// reference within a process, and their connections carry understudy's own format.
 
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/api/caf_fallback.hpp>
 
 #include <caf/actor_registry.hpp>
@@ -261,7 +262,7 @@ template <class Self, class... Ts> void post_to_self_at(Self& self, instant when
 /// if another actor has replaced it. An entry under a name stays until it is erased.
 [[nodiscard]] inline auto registry_name(std::uint64_t key) {
 #if UNDERSTUDY_CAF_1
-  return "understudy." + std::to_string(key);
+  return formatted("understudy.{}", key);
 #else
   return static_cast<caf::atom_value>(key);
 #endif

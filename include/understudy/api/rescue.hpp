@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/recovery/backup.hpp>
 #include <understudy/status/status.hpp>
 
@@ -26,10 +27,9 @@ namespace understudy {
     return fail(errc::rejected, "the state machine of this node runs; take a usual backup");
   for (const auto& [id, report] : cluster.reports)
     if (report.applied >= failed)
-      return fail(errc::rejected, "this node has stopped before entry "
-                                      + std::to_string(failed.value) + ", but "
-                                      + name_among(cluster.own.members, id)
-                                      + " has applied it; take the backup from that member");
+      return fail(errc::rejected, formatted("this node has stopped before entry {}, but {} has "
+                                            "applied it; take the backup from that member",
+                                            failed.value, name_among(cluster.own.members, id)));
   return backup_before(std::move(all), failed);
 }
 

@@ -5,6 +5,7 @@
 /// The values by which members find that they have applied the log differently.
 
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <cstdint>
 #include <string>
@@ -42,8 +43,7 @@ struct sum_pair {
 };
 
 [[nodiscard]] inline std::string entries_of(const divergence& found) {
-  return "the entries " + std::to_string(found.first.value) + " to "
-         + std::to_string(found.last.value);
+  return formatted("the entries {} to {}", found.first.value, found.last.value);
 }
 
 } // namespace detail

@@ -9,11 +9,15 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/errors/causes.hpp>
+#include <understudy/detail/base/core/text/enum_text.hpp>
+#include <understudy/detail/base/core/text/plain_text.hpp>
 
 #include <array>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <expected>
+#include <format>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -280,6 +284,14 @@ inline void append_public(failure& why, const std::string& more) {
 } // namespace detail
 
 } // namespace understudy
+
+/// Formats a failure as `operator<<` prints it. An application's own formatter takes precedence.
+template <std::same_as<understudy::failure> Failure>
+struct std::formatter<Failure> : formatter<string_view> {
+  auto format(const Failure& why, auto& context) const {
+    return formatter<string_view>::format(understudy::detail::plainly_printed(why), context);
+  }
+};
 
 /// The exception of `value()` on a failure. Its text is the code and the reason.
 template <> class std::bad_expected_access<understudy::failure> : public bad_expected_access<void> {

@@ -10,6 +10,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <ostream>
 
@@ -78,6 +79,20 @@ using session_id = identifier<struct session_tag>;
 using ticket = identifier<struct ticket_tag>;
 
 } // namespace understudy
+
+/// Formats a counter as its number.
+template <class Tag> struct std::formatter<understudy::counter<Tag>> : formatter<std::uint64_t> {
+  auto format(understudy::counter<Tag> c, auto& context) const {
+    return formatter<std::uint64_t>::format(c.value, context);
+  }
+};
+
+/// Formats an id as its number.
+template <class Tag> struct std::formatter<understudy::identifier<Tag>> : formatter<std::uint64_t> {
+  auto format(understudy::identifier<Tag> i, auto& context) const {
+    return formatter<std::uint64_t>::format(i.value, context);
+  }
+};
 
 template <class Tag> struct std::hash<understudy::counter<Tag>> {
   std::size_t operator()(understudy::counter<Tag> c) const noexcept {

@@ -5,6 +5,7 @@
 /// Offers the rows of settings.hpp as values, and checks a setting against its range.
 
 #include <understudy/core/settings.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <array>
 #include <cstddef>
@@ -57,7 +58,7 @@ inline constexpr auto setting_table = detail::collect_setting_rows();
 
 /// Returns the valid values of a setting, such as `positive` or `from 1 to max_voters`.
 [[nodiscard]] inline std::string range_of(const setting_row& row) {
-  const auto from = "from " + std::to_string(row.least) + " to ";
+  const auto from = formatted("from {} to ", row.least);
   if (const auto* other = std::get_if<std::string_view>(&row.most))
     return from + std::string{*other};
   const auto most = std::get<std::int64_t>(row.most);
@@ -71,8 +72,8 @@ inline constexpr auto setting_table = detail::collect_setting_rows();
   const auto value = row.value_in(all);
   if (value >= row.least && value <= most)
     return {};
-  return std::string{row.name} + " must be " + range_of(row)
-         + (other ? " (" + std::to_string(most) + ")" : "") + ", and is " + std::to_string(value);
+  return formatted("{} must be {}{}, and is {}", row.name, range_of(row),
+                   other ? " (" + std::to_string(most) + ")" : "", value);
 }
 
 } // namespace understudy

@@ -7,6 +7,7 @@
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/text/enum_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <cstdint>
 #include <string>
@@ -69,15 +70,15 @@ struct verdict_record {
 
 /// Returns the reason why a member with this record takes no snapshot or serves nothing.
 [[nodiscard]] inline std::string reason_of(const verdict_record& own) {
-  const auto where = "at entry " + std::to_string(own.last.value) + ": ";
+  const auto where = formatted("at entry {}: ", own.last.value);
   if (own.verdict != state_verdict::wrong)
     return where + dispute_text;
-  return where
-         + (own.by_states ? "this node has another state than the majority. If serialize writes a "
-                            "cache, mark it with not_stored"
-                          : "this node has applied " + entries_of({{}, own.agreed.next(), own.last})
-                                + " with other replies than the cluster")
-         + ". Start the previous build, or run nodectl leave for this node and restart it";
+  return formatted(
+      "{}{}. Start the previous build, or run nodectl leave for this node and restart it", where,
+      own.by_states ? "this node has another state than the majority. If serialize writes a "
+                      "cache, mark it with not_stored"
+                    : "this node has applied " + entries_of({{}, own.agreed.next(), own.last})
+                          + " with other replies than the cluster");
 }
 
 } // namespace detail

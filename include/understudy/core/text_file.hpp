@@ -5,6 +5,7 @@
 /// Reads text files as people, programs and Windows save them.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/hex.hpp>
 
 #include <algorithm>
@@ -99,10 +100,10 @@ inline void unify_lines(std::string& text) {
   std::array<char, std::size_t{1} << 16> part{};
   while (const auto got = file ? std::fread(part.data(), 1, part.size(), file.get()) : 0)
     if (content.append(part.data(), got).size() > bytes_max)
-      return fail(errc::invalid_option, path + " exceeds " + std::to_string(bytes_max) + " bytes");
+      return fail(errc::invalid_option, formatted("{} exceeds {} bytes", path, bytes_max));
   if (!file || std::ferror(file.get()) != 0)
-    return fail(errc::invalid_option,
-                path + ": cannot read the file: " + std::generic_category().message(errno));
+    return fail(errc::invalid_option, formatted("{}: cannot read the file: {}", path,
+                                                std::generic_category().message(errno)));
   return content;
 }
 
@@ -120,7 +121,7 @@ inline void unify_lines(std::string& text) {
     const auto length = utf8_length(rest);
     if (length == 0 || rest.front() == '\0')
       return fail(errc::undecodable,
-                  std::to_string(line) + ": " + detail::complaint_about_byte(rest.front()));
+                  formatted("{}: {}", line, detail::complaint_about_byte(rest.front())));
     line += rest.front() == '\n' ? 1 : 0;
     rest.remove_prefix(length);
   }

@@ -6,6 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/detail/base/core/text/enum_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <cstdint>
 #include <exception>
@@ -52,8 +53,8 @@ using admission_policy
     auto ruling = policy(newcomer, known);
     if (ruling.verdict <= admission_verdict::refuse)
       return ruling;
-    return refusal("the admission policy returned the unknown verdict "
-                   + std::to_string(static_cast<unsigned>(ruling.verdict)));
+    return refusal(formatted("the admission policy returned the unknown verdict {}",
+                             static_cast<unsigned>(ruling.verdict)));
   } catch (const std::exception& e) {
     return refusal(std::string{"the admission policy threw: "} + e.what());
   } catch (...) {

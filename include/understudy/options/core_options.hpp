@@ -3,6 +3,7 @@
 
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/log/calendar_report.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <cstddef>
 #include <string>
@@ -84,11 +85,11 @@ inline constexpr interval transfer_patience = std::chrono::seconds{30};
 [[nodiscard]] inline std::vector<std::string> complaints(const core_options& o) {
   std::vector<std::string> found;
   const auto ms = [](interval t) {
-    return std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(t).count()) + " ms";
+    return formatted("{} ms", std::chrono::duration_cast<std::chrono::milliseconds>(t).count());
   };
   const auto positive_time = [&](const char* name, interval value) {
     if (value <= interval{0})
-      found.push_back(std::string{name} + " must be positive, and is " + ms(value));
+      found.push_back(formatted("{} must be positive, and is {}", name, ms(value)));
   };
   const auto positive_size = [&](const char* name, std::size_t value) {
     if (value == 0)
@@ -96,8 +97,7 @@ inline constexpr interval transfer_patience = std::chrono::seconds{30};
   };
   const auto ordered = [&](const char* less, interval a, const char* more, interval b) {
     if (a > b)
-      found.push_back(std::string{less} + " (" + ms(a) + ") must not exceed " + more + " (" + ms(b)
-                      + ")");
+      found.push_back(formatted("{} ({}) must not exceed {} ({})", less, ms(a), more, ms(b)));
   };
   positive_time("heartbeat", o.heartbeat);
   positive_time("suspect_after", o.suspect_after);
@@ -108,11 +108,11 @@ inline constexpr interval transfer_patience = std::chrono::seconds{30};
   if (o.commit_delay < interval{0})
     found.push_back("commit_delay must not be negative, and is " + ms(o.commit_delay));
   if (o.heartbeat >= o.suspect_after)
-    found.push_back("heartbeat (" + ms(o.heartbeat) + ") must be less than suspect_after ("
-                    + ms(o.suspect_after) + ")");
+    found.push_back(formatted("heartbeat ({}) must be less than suspect_after ({})",
+                              ms(o.heartbeat), ms(o.suspect_after)));
   if (o.heartbeat >= o.election_timeout_min)
-    found.push_back("heartbeat (" + ms(o.heartbeat) + ") must be less than election_timeout_min ("
-                    + ms(o.election_timeout_min) + ")");
+    found.push_back(formatted("heartbeat ({}) must be less than election_timeout_min ({})",
+                              ms(o.heartbeat), ms(o.election_timeout_min)));
   ordered("suspect_after", o.suspect_after, "election_timeout_min", o.election_timeout_min);
   ordered("election_timeout_min", o.election_timeout_min, "election_timeout_max",
           o.election_timeout_max);

@@ -5,6 +5,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -109,11 +110,11 @@ struct client_options {
 namespace detail {
 
 [[nodiscard]] inline std::string milliseconds_text(interval t) {
-  return std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(t).count()) + " ms";
+  return formatted("{} ms", std::chrono::duration_cast<std::chrono::milliseconds>(t).count());
 }
 
 [[nodiscard]] inline std::string not_positive(const char* name, interval value) {
-  return std::string{name} + " must be positive, and is " + milliseconds_text(value);
+  return formatted("{} must be positive, and is {}", name, milliseconds_text(value));
 }
 
 } // namespace detail
@@ -129,15 +130,15 @@ namespace detail {
     require(value > interval{0}, detail::not_positive(name, value));
   };
   require(o.calls_max > 0 && o.calls_max <= std::size_t{1} << 19,
-          "calls_max must be from 1 to 524288, and is " + std::to_string(o.calls_max));
+          formatted("calls_max must be from 1 to 524288, and is {}", o.calls_max));
   require(o.bytes_max > 0, "bytes_max must not be 0");
   require(o.batch_max > 0, "batch_max must not be 0");
   require(o.batch_bytes_max > 0, "batch_bytes_max must not be 0");
   positive("deadline_default", o.deadline_default);
   require(o.deadline_max >= o.deadline_default,
-          "deadline_max (" + detail::milliseconds_text(o.deadline_max)
-              + ") must not be less than deadline_default ("
-              + detail::milliseconds_text(o.deadline_default) + ")");
+          formatted("deadline_max ({}) must not be less than deadline_default ({})",
+                    detail::milliseconds_text(o.deadline_max),
+                    detail::milliseconds_text(o.deadline_default)));
   require(o.answer_grace >= interval{0},
           "answer_grace must not be negative, and is " + detail::milliseconds_text(o.answer_grace));
   positive("retry_pause", o.retry_pause);

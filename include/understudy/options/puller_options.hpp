@@ -4,6 +4,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -56,24 +57,24 @@ struct puller_options {
 [[nodiscard]] inline std::vector<std::string> complaints(const puller_options& o) {
   std::vector<std::string> found;
   const auto ms = [](interval t) {
-    return std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(t).count()) + " ms";
+    return formatted("{} ms", std::chrono::duration_cast<std::chrono::milliseconds>(t).count());
   };
   const auto positive = [&](const char* name, interval value) {
     if (value <= interval{0})
-      found.push_back(std::string{name} + " must be positive, and is " + ms(value));
+      found.push_back(formatted("{} must be positive, and is {}", name, ms(value)));
   };
   positive("wait", o.wait);
   if (o.bytes_max < answer_bytes_least)
-    found.push_back("bytes_max must be at least " + std::to_string(answer_bytes_least) + ", and is "
-                    + std::to_string(o.bytes_max));
+    found.push_back(
+        formatted("bytes_max must be at least {}, and is {}", answer_bytes_least, o.bytes_max));
   if (o.source_timeout < o.wait + std::chrono::milliseconds{100})
-    found.push_back("source_timeout (" + ms(o.source_timeout) + ") must be at least wait ("
-                    + ms(o.wait) + ") plus 100 ms");
+    found.push_back(formatted("source_timeout ({}) must be at least wait ({}) plus 100 ms",
+                              ms(o.source_timeout), ms(o.wait)));
   positive("turn", o.turn);
   positive("backoff_min", o.backoff_min);
   if (o.backoff_max < o.backoff_min)
-    found.push_back("backoff_max (" + ms(o.backoff_max) + ") must not be less than backoff_min ("
-                    + ms(o.backoff_min) + ")");
+    found.push_back(formatted("backoff_max ({}) must not be less than backoff_min ({})",
+                              ms(o.backoff_max), ms(o.backoff_min)));
   positive("leaderless_after", o.leaderless_after);
   return found;
 }

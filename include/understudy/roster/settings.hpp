@@ -8,6 +8,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/setting_table.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <string>
 #include <utility>
@@ -42,7 +43,7 @@ namespace understudy {
     std::visit([&]<class T>(T settings::* field) { base.*field = static_cast<T>(wanted.value); },
                row->field);
     if (row->value_in(base) != wanted.value)
-      return fail(errc::invalid_option, wanted.name + " cannot be " + std::to_string(wanted.value));
+      return fail(errc::invalid_option, formatted("{} cannot be {}", wanted.name, wanted.value));
   }
   return base;
 }
@@ -53,8 +54,8 @@ namespace understudy {
   std::string text;
   for (const auto& row : setting_table)
     if (const auto here = row.value_in(own), there = row.value_in(cluster); here != there)
-      text += (text.empty() ? "" : "; ") + std::string{row.name} + " is " + std::to_string(there)
-              + " in the cluster, but " + std::to_string(here) + " on this node";
+      text += formatted("{}{} is {} in the cluster, but {} on this node", text.empty() ? "" : "; ",
+                        row.name, there, here);
   return text;
 }
 

@@ -4,6 +4,7 @@
 /// \file
 /// The types of `admin_options::authorize`. docs/developing/json.md is the manual.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/machine.hpp>
@@ -99,8 +100,8 @@ struct verdict {
       return {.error = "internal", .reason = "authorize must name the caller with 1 to 256 bytes"};
     if (admits() && !has_token && delay > terms.delay_max)
       return {.error = "forbidden",
-              .reason = "this caller may delay a message by at most "
-                        + std::to_string(terms.delay_max / std::chrono::seconds{1}) + " s"};
+              .reason = formatted("this caller may delay a message by at most {} s",
+                                  terms.delay_max / std::chrono::seconds{1})};
     return std::move(*this);
   }
 };

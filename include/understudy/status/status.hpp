@@ -13,6 +13,7 @@
 #include <understudy/core/state_verdict.hpp>
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/core/zone_survival.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/security/certificate_dates.hpp>
 #include <understudy/detail/cluster/protocol/connection_counters.hpp>
@@ -221,13 +222,13 @@ struct cluster_survey {
   if (s.trails && !now.is_active())
     return "it trails the leader by more than lag_max";
   if (now.incoming > 0)
-    return mb(now.received) + " of " + mb(now.incoming) + " MB of a snapshot received ("
-           + std::to_string(now.received * 100 / now.incoming) + " %)";
+    return formatted("{} of {} MB of a snapshot received ({} %)", mb(now.received),
+                     mb(now.incoming), now.received * 100 / now.incoming);
   if (now.loading > 0)
     return "loading a snapshot of " + mb(now.loading) + " MB";
   if (s.ready || s.lag == 0 || s.leaving != leave_step{})
     return {};
-  return std::to_string(s.lag) + (s.lag == 1 ? " entry" : " entries") + " to apply";
+  return formatted("{}{} to apply", s.lag, s.lag == 1 ? " entry" : " entries");
 }
 
 namespace detail {
@@ -254,7 +255,7 @@ namespace detail {
   if (s.slow_sync_time.count() == 0)
     return {};
   return (s.slow_sync_time < hanging_sync ? "its disk is slow" : "its disk hangs")
-         + (": a sync has taken " + std::to_string(s.slow_sync_time.count()) + " ms");
+         + (formatted(": a sync has taken {} ms", s.slow_sync_time.count()));
 }
 
 } // namespace detail

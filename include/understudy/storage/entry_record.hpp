@@ -13,6 +13,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
 #include <understudy/detail/base/wire/entry_content.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
@@ -74,9 +75,8 @@ namespace detail {
 
 [[nodiscard]] inline expected<payload> command_from(const bytes& from) {
   if (from.size() < command_head_bytes)
-    return fail(errc::undecodable, "command: has " + std::to_string(from.size())
-                                       + " bytes, but needs at least "
-                                       + std::to_string(command_head_bytes));
+    return fail(errc::undecodable, formatted("command: has {} bytes, but needs at least {}",
+                                             from.size(), command_head_bytes));
   const auto* at = from.view().data();
   return command{.session = {get<std::uint64_t>(at + 32)},
                  .number = {get<std::uint64_t>(at + 40)},
@@ -85,7 +85,7 @@ namespace detail {
 }
 
 [[nodiscard]] inline std::unexpected<failure> unknown_kind(std::uint64_t kind) {
-  return fail(errc::undecodable, "an entry has the unknown kind " + std::to_string(kind));
+  return fail(errc::undecodable, formatted("an entry has the unknown kind {}", kind));
 }
 
 [[nodiscard]] inline expected<payload> content_from(std::uint64_t tag, const bytes& from) {
@@ -109,9 +109,8 @@ namespace detail {
 /// format. The body of a command shares the memory of `from`.
 [[nodiscard]] inline expected<entry> entry_from(const bytes& from) {
   if (from.size() < detail::entry_head_bytes)
-    return fail(errc::undecodable, "an entry has " + std::to_string(from.size())
-                                       + " bytes, but needs at least "
-                                       + std::to_string(detail::entry_head_bytes));
+    return fail(errc::undecodable, formatted("an entry has {} bytes, but needs at least {}",
+                                             from.size(), detail::entry_head_bytes));
   const auto* at = from.view().data();
   auto content = detail::content_from(get<std::uint64_t>(at + 24), from);
   if (!content)

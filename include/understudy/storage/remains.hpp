@@ -12,6 +12,7 @@
 #include <understudy/detail/base/core/log/state_mark.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
 #include <understudy/detail/base/core/text/enum_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/storage/load_progress.hpp>
 
@@ -69,8 +70,9 @@ struct remains {
 [[nodiscard]] inline expected<void> check_service(const remains& data, const std::string& service) {
   if (data.service.empty() || data.service == service)
     return {};
-  return fail(errc::service_mismatch, "the data belongs to the service '" + data.service
-                                          + "', but this program to '" + service + "'");
+  return fail(errc::service_mismatch,
+              formatted("the data belongs to the service '{}', but this program to '{}'",
+                        data.service, service));
 }
 
 /// Reads the directory of a stopped node into memory, without changing it. Fails with the errors of

@@ -9,6 +9,7 @@
 
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/wire/codec.hpp>
 
 #include <algorithm>
@@ -51,8 +52,7 @@ inline void refuse_if(const complaint& why) {
                                            std::uint64_t least, std::uint64_t most) {
   if (value >= least && value <= most)
     return std::nullopt;
-  return std::string{what} + " is " + std::to_string(value) + ", but must be from "
-         + std::to_string(least) + " to " + std::to_string(most);
+  return formatted("{} is {}, but must be from {} to {}", what, value, least, most);
 }
 
 /// Complains unless the field `name` is from `least` to `duration_max`.
@@ -60,8 +60,8 @@ inline void refuse_if(const complaint& why) {
                                               interval least = {}) {
   if (value >= least && value <= duration_max)
     return std::nullopt;
-  return std::string{name} + " is " + std::to_string(value.count()) + " ns, but must be from "
-         + std::to_string(least.count()) + " ns to 3650 days";
+  return formatted("{} is {} ns, but must be from {} ns to 3650 days", name, value.count(),
+                   least.count());
 }
 
 /// Complains if a command would raise `what` from `before` to `after`, beyond the limit `name`.
@@ -71,9 +71,9 @@ inline void refuse_if(const complaint& why) {
                                             std::uint64_t limit) {
   if (after <= before || after <= limit)
     return std::nullopt;
-  return "the command would raise the number of " + std::string{what} + " to "
-         + std::to_string(after) + ", but " + std::string{name} + " is " + std::to_string(limit)
-         + ": raise it with set_limits";
+  return formatted(
+      "the command would raise the number of {} to {}, but {} is {}: raise it with set_limits",
+      what, after, name, limit);
 }
 
 /// Complains if the encoded key or payload `what` is larger than the limit `name`.
@@ -81,8 +81,8 @@ inline void refuse_if(const complaint& why) {
                                           std::string_view name, std::uint64_t limit) {
   if (size <= limit)
     return std::nullopt;
-  return std::string{what} + " has " + std::to_string(size) + " bytes, but " + std::string{name}
-         + " is " + std::to_string(limit) + ": raise it with set_limits";
+  return formatted("{} has {} bytes, but {} is {}: raise it with set_limits", what, size, name,
+                   limit);
 }
 
 /// Complains if one more of `what` would exceed the limit `name`.

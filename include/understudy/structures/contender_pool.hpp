@@ -20,6 +20,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -133,10 +134,7 @@ private:
   /// The pause keeps waiters from flooding a node that serves no watchers.
   void on_watcher_failed(instant now) {
     watched_from_.reset();
-    std::vector<holder_id> all;
-    all.reserve(all_.size());
-    for (const auto& one : all_)
-      all.push_back(one.first);
+    auto all = all_ | std::views::keys | std::ranges::to<std::vector>();
     for (const auto who : all)
       update(who, now, [&](contender& one) { one.remind(now + pause_); });
     pause_ = std::min(pause_ * 2, pause_max);

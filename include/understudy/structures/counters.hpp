@@ -14,6 +14,7 @@
 /// never change.
 
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/library_message.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/structures/tables/key_table.hpp>
@@ -181,8 +182,7 @@ public:
 
   [[nodiscard]] static std::optional<std::string> check(const add& c) {
     if (c.least > c.most)
-      return "least is " + std::to_string(c.least) + ", which is above most, "
-             + std::to_string(c.most);
+      return formatted("least is {}, which is above most, {}", c.least, c.most);
     return detail::check_duration("ttl", c.ttl);
   }
 
@@ -192,9 +192,9 @@ public:
 
   [[nodiscard]] static std::optional<std::string> check(const take_ids& c) {
     if (c.count < 1)
-      return "count is " + std::to_string(c.count) + ", but must be at least 1";
+      return formatted("count is {}, but must be at least 1", c.count);
     if (c.least < 1)
-      return "least is " + std::to_string(c.least) + ", but must be at least 1";
+      return formatted("least is {}, but must be at least 1", c.least);
     return std::nullopt;
   }
 
@@ -321,8 +321,7 @@ private:
       return {not_a_sequence};
     const auto used = std::max({value_in(old), c.least - 1, lost_ids_at(at)});
     if (const auto left = number_limits::max() - used; c.count > left)
-      return {"count is " + std::to_string(c.count) + ", but the sequence has "
-              + std::to_string(left) + " ids left"};
+      return {formatted("count is {}, but the sequence has {} ids left", c.count, left)};
     return storing(c.key, {{used + c.count, true}}, id_block{used + 1, used + c.count});
   }
 

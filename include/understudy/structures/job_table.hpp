@@ -8,6 +8,7 @@
 #include <understudy/core/cow_set.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/structures/deadline_index.hpp>
 #include <understudy/structures/lease.hpp>
 #include <understudy/structures/lease_table.hpp>
@@ -37,12 +38,20 @@ enum class job_state : std::uint8_t {
   failed = 3,  ///< the last attempt has ended. The job stays until `revive` or `erase`
 };
 
+[[nodiscard]] constexpr const char* enumerators(job_state) {
+  return "delayed ready claimed failed";
+}
+
 /// The event that frees the unique id of a job. The numbers never change.
 enum class unique_until : std::uint8_t {
   done = 0,    ///< the job is acknowledged, and `unique_for` has passed since its push
   failed = 1,  ///< the job is done, or it has failed
   claimed = 2, ///< the first attempt begins
 };
+
+[[nodiscard]] constexpr const char* enumerators(unique_until) {
+  return "done failed claimed";
+}
 
 /// The pauses between the attempts of a job. Each is twice as long as the previous pause.
 struct job_backoff {
@@ -142,7 +151,7 @@ public:
       until = static_cast<unique_until>((flags & until_bits) >> until_shift);
       runs_alone = (flags & alone_bit) != 0;
       if (state > mark_resuming || until > unique_until::claimed)
-        throw wire::malformed{"a job has the unknown state " + std::to_string(flags)};
+        throw wire::malformed{formatted("a job has the unknown state {}", flags)};
       if (job_extras added; flags & extras_follow) {
         archive(added);
         extras = std::make_shared<const job_extras>(std::move(added));

@@ -12,6 +12,7 @@
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/machine.hpp>
 #include <understudy/structures/checks.hpp>
@@ -184,11 +185,10 @@ public:
 
   [[nodiscard]] static detail::complaint check(const acquire& c) {
     if (c.permits == 0 || c.permits > permits_max)
-      return "permits is " + std::to_string(c.permits) + ", but must be from 1 to "
-             + std::to_string(permits_max);
+      return formatted("permits is {}, but must be from 1 to {}", c.permits, permits_max);
     if (c.label.size() > label_bytes_max)
-      return "the label has " + std::to_string(c.label.size()) + " bytes; the maximum is "
-             + std::to_string(label_bytes_max);
+      return formatted("the label has {} bytes; the maximum is {}", c.label.size(),
+                       label_bytes_max);
     if (auto bad = detail::check_holder("holder", c.holder))
       return bad;
     return detail::check_duration("lease", c.lease, lease_min);
@@ -204,8 +204,7 @@ public:
     if (auto bad = check(c))
       return bad;
     if (const auto permits = permits_of(c.key); permits != 0 && permits != c.permits)
-      return "permits is " + std::to_string(c.permits) + ", but the lock is held with "
-             + std::to_string(permits);
+      return formatted("permits is {}, but the lock is held with {}", c.permits, permits);
     const bool is_free = has_free_permit(c.key, c.permits);
     if (leases_.find(c.key, c.holder) || !(is_free || c.wait))
       return std::nullopt;

@@ -14,6 +14,7 @@
 /// never change.
 
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/library_message.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/structures/tables/key_table.hpp>
@@ -243,11 +244,11 @@ public:
 
   [[nodiscard]] static std::optional<std::string> check(const transact& c) {
     if (c.steps.size() > transaction_steps_max)
-      return "the transaction has " + std::to_string(c.steps.size()) + " steps, but the maximum is "
-             + std::to_string(transaction_steps_max);
+      return formatted("the transaction has {} steps, but the maximum is {}", c.steps.size(),
+                       transaction_steps_max);
     for (std::size_t i = 0; i < c.steps.size(); ++i)
       if (const auto why = std::visit([](const auto& one) { return check_step(one); }, c.steps[i]))
-        return "step " + std::to_string(i) + ": " + *why;
+        return formatted("step {}: {}", i, *why);
     return check_distinct(c.steps);
   }
 
@@ -395,8 +396,7 @@ private:
     std::stable_sort(changes.begin(), changes.end(), precedes);
     for (std::size_t i = 1; i < changes.size(); ++i)
       if (!precedes(changes[i - 1], changes[i]))
-        return "the steps " + std::to_string(changes[i - 1]) + " and " + std::to_string(changes[i])
-               + " change the same key";
+        return formatted("the steps {} and {} change the same key", changes[i - 1], changes[i]);
     return std::nullopt;
   }
 
@@ -408,8 +408,8 @@ private:
           size += found->bytes;
     if (size <= transaction_read_bytes_max)
       return std::nullopt;
-    return "the transaction reads " + std::to_string(size) + " bytes, but the maximum is "
-           + std::to_string(transaction_read_bytes_max);
+    return formatted("the transaction reads {} bytes, but the maximum is {}", size,
+                     transaction_read_bytes_max);
   }
 
   /// Returns true if the condition of a step holds.

@@ -15,6 +15,7 @@
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/structures/tables/job_board.hpp>
 #include <understudy/machine.hpp>
@@ -188,8 +189,8 @@ public:
       return bad;
     if (all_.jobs.count(detail::mark_paused) < base::paused_queues_max)
       return check_key(c.key);
-    return "paused_queues_max is " + std::to_string(base::paused_queues_max)
-           + ": resume another queue first";
+    return formatted("paused_queues_max is {}: resume another queue first",
+                     base::paused_queues_max);
   }
 
   // -- commands of producers ----------------------------------------------------------------------
@@ -495,8 +496,8 @@ private:
   /// The engine checks the version too, except for a queue inside an application's own type.
   template <class Command> [[nodiscard]] detail::complaint check_added(const Command& c) const {
     if (all_.version < Command::since)
-      return "the command needs version " + std::to_string(since_of<Command>)
-             + " of the queue: call its use_version";
+      return formatted("the command needs version {} of the queue: call its use_version",
+                       since_of<Command>);
     if constexpr (requires { base::check(c); })
       return base::check(c);
     else

@@ -5,6 +5,7 @@
 /// Computes one token bucket, exactly and with integers only.
 
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/structures/checks.hpp>
 
 #include <algorithm>
@@ -71,11 +72,10 @@ public:
       return why;
     const token_bucket full{of, {}};
     if (full.capacity() > full.drops_in(duration_max))
-      return "rate.burst is " + std::to_string(of.burst)
-             + ", so the bucket would take more than 3650 days to fill";
+      return formatted("rate.burst is {}, so the bucket would take more than 3650 days to fill",
+                       of.burst);
     if (permits == 0 || permits > full.burst())
-      return "permits is " + std::to_string(permits) + ", but must be from 1 to the burst, "
-             + std::to_string(full.burst());
+      return formatted("permits is {}, but must be from 1 to the burst, {}", permits, full.burst());
     return std::nullopt;
   }
 

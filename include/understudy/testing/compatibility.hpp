@@ -19,6 +19,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
@@ -72,7 +73,7 @@ struct build {
 
 /// Returns the end of the keys of a member's lines. The adopted member keeps its released keys.
 template <class Tag> [[nodiscard]] std::string suffix_of() {
-  return Tag::number == 0 ? "" : " of member " + std::to_string(Tag::number);
+  return Tag::number == 0 ? "" : formatted(" of member {}", Tag::number);
 }
 
 template <class M, class R> [[nodiscard]] sample sample_of(const R& what) {
@@ -130,11 +131,11 @@ void add_member_layouts(const M& machine, std::uint32_t version, release_lines& 
       throw wire::malformed{
           understudy::detail::member_text<Tag>() + ": "
           + (is_common
-                 ? "a field has the mark " + number + ": write service_version<" + number + '>'
+                 ? formatted("a field has the mark {}: write service_version<{}>", number, number)
              : understudy::detail::holds_foreign_fields<typename Tag::machine>
-                 ? "a field is added_in<" + number + ">: add raises_fields<N, "
-                       + understudy::detail::tag_name<Tag>() + ", " + number
-                       + "> to the version table, where N is a new machine_version"
+                 ? formatted("a field is added_in<{}>: add raises_fields<N, {}, {}> to the version "
+                             "table, where N is a new machine_version",
+                             number, understudy::detail::tag_name<Tag>(), number)
                  : mark.what())};
     }
   });
@@ -150,9 +151,9 @@ template <class M>
     const auto mark = versions::fields_in(version).used + 1;
     if (understudy::detail::holds_foreign_fields<typename Tag::machine>
         && differences.find(": state" + suffix_of<Tag>() + ':') != std::string::npos)
-      lines += "\nFor a new field in " + understudy::detail::member_text<Tag>()
-               + ", write added_in<" + std::to_string(mark) + ">, "
-               + versions::step_to_add_fields(mark, version);
+      lines += formatted("\nFor a new field in {}, write added_in<{}>, {}",
+                         understudy::detail::member_text<Tag>(), mark,
+                         versions::step_to_add_fields(mark, version));
   });
   return lines;
 }
@@ -253,9 +254,9 @@ template <state_machine M, structures::actor_kind Kind, structures::actor_kind..
     if constexpr (understudy::detail::has_service_version<M>) {
       if (const auto newest = std::exchange(current.kinds.version, version_of<M>);
           newest > version_of<M>)
-        return expected<compatibility>{fail(
-            errc::version_unsupported, "a kind is newer than the service: write service_version<"
-                                           + std::to_string(newest) + '>')};
+        return expected<compatibility>{
+            fail(errc::version_unsupported,
+                 formatted("a kind is newer than the service: write service_version<{}>", newest))};
     }
     return releases::check(directory, current);
   });

@@ -8,6 +8,8 @@
 /// and maps. Commas and no-break spaces are whitespace. `;` begins a comment, and `#_` discards a
 /// value. The reader skips any other tag, such as `#jepsen.history.Op`, and reads its value.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
+
 #include <cstddef>
 #include <iomanip>
 #include <sstream>
@@ -29,8 +31,7 @@ struct text_position {
 class unreadable_text : public std::runtime_error {
 public:
   unreadable_text(text_position at, const std::string& what)
-      : std::runtime_error{std::to_string(at.line) + ":" + std::to_string(at.column) + ": " + what},
-        at_{at} {}
+      : std::runtime_error{formatted("{}:{}: {}", at.line, at.column, what)}, at_{at} {}
 
   [[nodiscard]] text_position at() const { return at_; }
 
@@ -180,9 +181,9 @@ private:
       skip();
     while (peek() != end) {
       if (left().empty())
-        throw unreadable_text{at_, std::string{"the text ends before the '"} + end
-                                       + "' of the value in line " + std::to_string(all.at.line)
-                                       + ", column " + std::to_string(all.at.column)};
+        throw unreadable_text{
+            at_, formatted("the text ends before the '{}' of the value in line {}, column {}",
+                           std::string{end}, all.at.line, all.at.column)};
       all.items.push_back(read_within(depth + 1));
     }
     if (what == edn_value::kind::map && all.items.size() % 2 != 0)

@@ -9,6 +9,7 @@
 /// \endcode
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/disks/store_workload.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/storage/any_store.hpp>
@@ -54,8 +55,7 @@ private:
 
   /// Opens the store, compares its content, writes, and then closes or abandons it.
   void live(std::size_t number) {
-    auto store
-        = open("start " + std::to_string(number), {.newcomer = number == 0 ? first : later()});
+    auto store = open(formatted("start {}", number), {.newcomer = number == 0 ? first : later()});
     if (!store)
       return;
     if (store->identity() != first)
@@ -154,7 +154,7 @@ private:
 
   void complain(std::string why) {
     if (complaint_.empty())
-      complaint_ = std::move(why) + " (seed " + std::to_string(options_.seed) + ")";
+      complaint_ = formatted("{} (seed {})", std::move(why), options_.seed);
   }
 
   store_opener opener_;

@@ -4,6 +4,7 @@
 /// \file
 /// Converts the events read from a file into the operations of a model.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/checker/operation_history.hpp>
 #include <understudy/testing/edn.hpp>
 #include <understudy/testing/history_formats.hpp>
@@ -50,8 +51,8 @@ struct register_reader {
     if (function.text == ":write")
       return cas_register::write(value(what));
     if (function.text != ":cas" || !has_cas)
-      throw unreadable_text{function.at, function.written() + " is not one of :read, :write"
-                                             + std::string{has_cas ? ", :cas" : ""}};
+      throw unreadable_text{function.at, formatted("{} is not one of :read, :write{}",
+                                                   function.written(), has_cas ? ", :cas" : "")};
     if (!is_pair(what))
       throw unreadable_text{what.at,
                             "the value of :cas must be [old new], but is " + what.written()};
@@ -142,13 +143,13 @@ private:
     return has_keys_ && is_pair(e.value) ? e.value.items[1] : e.value;
   }
 
-  static std::string who(const written_event& e) { return "process " + std::to_string(e.process); }
+  static std::string who(const written_event& e) { return formatted("process {}", e.process); }
 
   void invoke(const written_event& e) {
     if (const auto open = open_.find(e.process); open != open_.end())
-      throw unreadable_text{e.at, who(e) + " invokes an operation before the one in line "
-                                      + std::to_string(all_.invocations[open->second].at.line)
-                                      + " has ended"};
+      throw unreadable_text{e.at,
+                            formatted("{} invokes an operation before the one in line {} has ended",
+                                      who(e), all_.invocations[open->second].at.line)};
     open_.emplace(e.process, all_.history.size());
     operation<typename model::call, typename model::reply> asked;
     asked.process = e.process;
@@ -176,8 +177,8 @@ private:
       return;
     const auto& function = all_.invocations[position].function;
     if (e.function.text != function.text)
-      throw unreadable_text{e.at, who(e) + " ends " + e.function.written() + ", but has invoked "
-                                      + function.written()};
+      throw unreadable_text{e.at, formatted("{} ends {}, but has invoked {}", who(e),
+                                            e.function.written(), function.written())};
     asked.ended
         = e.what == written_event::kind::ok ? operation_end::succeeded : operation_end::failed;
     asked.returned = next_++;

@@ -8,6 +8,7 @@
 /// and its memory use is proportional to the input (SEC6).
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
 #include <understudy/detail/base/wire/polymorphic.hpp>
@@ -78,7 +79,7 @@ template <std::invocable<input_archive&> Read>
     read(archive);
     if (archive.left() == 0)
       return {};
-    why = "extra bytes at the end: " + std::to_string(archive.left());
+    why = formatted("extra bytes at the end: {}", archive.left());
   } catch (const std::exception& e) {
     why = e.what();
   } catch (...) {

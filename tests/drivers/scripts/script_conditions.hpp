@@ -58,7 +58,7 @@ template <membership State> bool stands(cluster& run, member_id id) {
 
 inline bool has_vote(cluster& run, member_id id) {
   const auto* in = newest(run, id);
-  return in && (contains(in->voters, id) || contains(in->outgoing, id));
+  return in && (std::ranges::contains(in->voters, id) || std::ranges::contains(in->outgoing, id));
 }
 
 inline constexpr state_row state_rows[]{
@@ -163,9 +163,10 @@ inline script_fact read_sight(script_words& words, script_state& on, member_id a
 
 inline bool ever_voted(cluster& run, member_id who) {
   return std::ranges::any_of(run.rules().clusters(), [&](cluster_id id) {
-    return std::ranges::any_of(
-        run.rules().past(id).configurations(),
-        [&](const committed_configuration& c) { return contains(c.content->voters, who); });
+    return std::ranges::any_of(run.rules().past(id).configurations(),
+                               [&](const committed_configuration& c) {
+                                 return std::ranges::contains(c.content->voters, who);
+                               });
   });
 }
 
@@ -300,7 +301,7 @@ inline script_fact read_one(script_words& words, script_state& on) {
                                                  : std::vector<member_id>{};
     return [&run, besides] {
       const auto id = run.leader();
-      return id && !contains(besides, id);
+      return id && !std::ranges::contains(besides, id);
     };
   }
   if (words.accept("settled"))

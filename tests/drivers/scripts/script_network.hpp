@@ -126,7 +126,7 @@ inline void forge(script_words& words, script_state& on) {
     throw bad_script{"a forged message needs one sender and one receiver"};
   auto& run = on.run();
   const auto whose = kind == "timeout_now" ? from->front() : to->front();
-  if (!contains(run.nodes(), whose))
+  if (!std::ranges::contains(run.nodes(), whose))
     throw bad_script{"the node whose term is forged is not running"};
   const auto term = run.look(whose).vote.term;
   if (kind == "timeout_now")

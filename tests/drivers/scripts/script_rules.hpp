@@ -103,7 +103,8 @@ struct message_filter {
 
   [[nodiscard]] bool operator()(member_id sender, member_id receiver,
                                 const peer_message& what) const {
-    if ((from && !contains(*from, sender)) || (to && !contains(*to, receiver)))
+    if ((from && !std::ranges::contains(*from, sender))
+        || (to && !std::ranges::contains(*to, receiver)))
       return false;
     const auto seen = summary_of(what);
     if (!kinds.empty() && std::ranges::find(kinds, seen.name) == kinds.end())

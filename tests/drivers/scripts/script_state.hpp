@@ -15,6 +15,7 @@
 #include "drivers/scripts/script_options.hpp"
 #include "drivers/typed_cluster.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -81,7 +82,7 @@ public:
   /// Finds a node, running or not.
   member_id find_node(const std::string& name) {
     const auto id = find(name);
-    if (detail::contains(clients_, id))
+    if (std::ranges::contains(clients_, id))
       throw bad_script{name + " is a client, not a node"};
     return id;
   }

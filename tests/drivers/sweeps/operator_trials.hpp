@@ -130,7 +130,7 @@ private:
   [[nodiscard]] bool awaits_successor(plan_reason reason, const configuration& in) {
     return reason == plan_reason::last_member
            && std::ranges::any_of(in.members, [&](const member& m) {
-                return m.status == standing::evicted && detail::contains(in.voters, m.id)
+                return m.status == standing::evicted && std::ranges::contains(in.voters, m.id)
                        && run_.runs(m.id);
               });
   }

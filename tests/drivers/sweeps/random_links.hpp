@@ -14,6 +14,7 @@
 #include "drivers/sweeps/fault_kinds.hpp"
 #include "drivers/sweeps/run_plan.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 #include <vector>
@@ -69,7 +70,7 @@ public:
     const auto& half = gain ? in.voters : in.outgoing;
     const auto& other = gain ? in.outgoing : in.voters;
     const auto stays = [&](member_id id) {
-      return id == leader || (detail::contains(half, id) && !detail::contains(other, id));
+      return id == leader || (std::ranges::contains(half, id) && !std::ranges::contains(other, id));
     };
     const auto way = dice_.random().below(4);
     const auto time = dice_.some_time();

@@ -443,7 +443,7 @@ private:
     if (auto wrong = unrest(run_); !wrong.empty())
       return wrong;
     const auto& in = in_force();
-    if (!detail::contains(in.voters, run_.leader())
+    if (!std::ranges::contains(in.voters, run_.leader())
         && std::ranges::all_of(in.voters, [this](member_id id) { return run_.runs(id); }))
       return run_.name_of(run_.leader()) + " has no vote, but has not handed the leadership back";
     // A pin may hold back a change, which would begin when the request to unpin arrives.

@@ -79,7 +79,7 @@ private:
     return o;
   }
 
-  [[nodiscard]] bool is_slow(member_id id) const { return contains(slow_, id); }
+  [[nodiscard]] bool is_slow(member_id id) const { return std::ranges::contains(slow_, id); }
   [[nodiscard]] const core_view& view_of(member_id id) { return run_.part<monitor>(id).view(); }
   [[nodiscard]] std::uint64_t changes() const { return run_.rules().counters().joint; }
 

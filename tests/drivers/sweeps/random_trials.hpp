@@ -50,7 +50,7 @@ public:
     core.push_back(leader);
     std::vector<member_id> others;
     for (const auto id : run_.nodes())
-      if (!detail::contains(core, id))
+      if (!std::ranges::contains(core, id))
         others.push_back(id);
     for (const auto id : others)
       cut_some(id, core);
@@ -129,7 +129,7 @@ public:
     if (victims.empty() || !has_listener())
       return std::nullopt;
     const auto leader = run_.leader();
-    const bool at_the_top = detail::contains(victims, leader) && random_.chance(0.3);
+    const bool at_the_top = std::ranges::contains(victims, leader) && random_.chance(0.3);
     const auto victim = at_the_top ? leader : random_.pick(victims);
     const auto since = run_.now();
     const auto due = slowest_clock(evict_after());
@@ -245,7 +245,7 @@ private:
   [[nodiscard]] bool has_listener() {
     const auto& in = in_force();
     return std::ranges::any_of(detail::ranked(in), [&](member_id id) {
-      return run_.runs(id) && !detail::contains(in.voters, id);
+      return run_.runs(id) && !std::ranges::contains(in.voters, id);
     });
   }
 

@@ -51,7 +51,7 @@ private:
             if (!append)
               return what.is<install_snapshot>();
             // A heartbeat from the leader would tell a listener the true commit index.
-            return to == victim ? !append->entries.empty() : detail::contains(listeners_, to);
+            return to == victim ? !append->entries.empty() : std::ranges::contains(listeners_, to);
           });
     const auto written = write();
     const auto least = 2 * run_.options().core.election_timeout_max;

@@ -58,7 +58,7 @@ struct scripted_cluster {
 
   /// Waits until a node outside `others` leads, and returns it.
   member_id wait_for_leader_besides(std::vector<member_id> others) {
-    wait([&] { return run.leader() && !testing::detail::contains(others, run.leader()); });
+    wait([&] { return run.leader() && !std::ranges::contains(others, run.leader()); });
     return run.leader();
   }
 
@@ -160,7 +160,7 @@ struct scripted_cluster {
 
   [[nodiscard]] bool ever_voted(member_id who) const {
     return std::ranges::any_of(history(), [&](const auto& past) {
-      return testing::detail::contains(past.content->voters, who);
+      return std::ranges::contains(past.content->voters, who);
     });
   }
 

@@ -11,6 +11,7 @@
 #include "options.hpp"
 #include "pauses.hpp"
 
+#include <format>
 #include <optional>
 #include <ostream>
 #include <string>
@@ -75,10 +76,10 @@ private:
   }
 
   void erase_with_pause() {
-    const auto warning = "nodectl: the erasure is incomplete, and its actors may still be paused; "
-                         "repeat it, or run nodectl resume "
-                         + pause_.scope()
-                         + (data_.member.empty() ? "" : " --member " + data_.member) + '\n';
+    const auto warning
+        = std::format("nodectl: the erasure is incomplete, and its actors may still be paused; "
+                      "repeat it, or run nodectl resume {}{}\n",
+                      pause_.scope(), data_.member.empty() ? "" : " --member " + data_.member);
     const last_words on_signal{warning};
     bool is_paused = false;
     try {

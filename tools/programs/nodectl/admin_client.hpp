@@ -15,6 +15,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <optional>
 #include <string>
@@ -99,9 +100,9 @@ struct reply {
 [[nodiscard]] inline std::string complaint_about(const std::string& address, const reply& got) {
   const auto prefix = "nodectl: " + address + ": ";
   if (got.how == contact::unreachable)
-    return prefix + "cannot be reached: " + got.why + '\n';
+    return std::format("{}cannot be reached: {}\n", prefix, got.why);
   if (got.how == contact::silent)
-    return prefix + "sent no valid reply: " + got.why + '\n';
+    return std::format("{}sent no valid reply: {}\n", prefix, got.why);
   const auto error = text_in(got.body, "error");
   const auto* fix = error == "unauthorized" || error == "forbidden" ? "; check --token-file"
                     : error == "no_such_route"
@@ -112,8 +113,9 @@ struct reply {
 
 /// Returns the reason why a command cannot continue with a response that its request excludes.
 [[nodiscard]] inline std::string other_cluster(const request& what, const reply& got) {
-  return "the node is in cluster " + got.cluster + ", but the earlier keys came from cluster "
-         + what.cluster + "; read the keys again\n";
+  return std::format(
+      "the node is in cluster {}, but the earlier keys came from cluster {}; read the keys again\n",
+      got.cluster, what.cluster);
 }
 
 /// Sends requests to the admin port or the HTTP port of nodes.

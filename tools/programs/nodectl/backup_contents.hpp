@@ -20,7 +20,7 @@
 
 #include <array>
 #include <chrono>
-#include <ctime>
+#include <format>
 #include <istream>
 #include <ostream>
 #include <string>
@@ -30,20 +30,14 @@ namespace nodectl {
 
 /// Returns a text such as `entry 17 of term 2`.
 [[nodiscard]] inline std::string last_entry_of(const understudy::remains& data) {
-  return "entry " + std::to_string(data.last().index.value) + " of term "
-         + std::to_string(data.last().term.value);
+  return std::format("entry {} of term {}", data.last().index.value, data.last().term.value);
 }
 
 namespace detail {
 
 /// Returns a text such as `2027-01-31T03:00:00Z`.
 [[nodiscard]] inline std::string date_text(std::chrono::sys_seconds when) {
-  const std::time_t seconds = when.time_since_epoch().count();
-  std::tm parts{};
-  if (seconds == 0 || ::gmtime_r(&seconds, &parts) == nullptr)
-    return "an unknown time";
-  std::array<char, 64> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
+  return when == std::chrono::sys_seconds{} ? "an unknown time" : std::format("{:%FT%TZ}", when);
 }
 
 /// Returns the rows that `verify` prints, and then `rows`. `data` must name a cluster.
@@ -62,7 +56,7 @@ namespace detail {
   }
   auto end = last_entry_of(data);
   if (data.committed < data.last().index)
-    end += "; entries after " + std::to_string(data.committed.value) + " may be uncommitted";
+    end += std::format("; entries after {} may be uncommitted", data.committed.value);
   rows.insert(rows.begin(), {{"cluster", std::to_string(roster->cluster.value)},
                              {"taken from", source},
                              {"taken at", date_text(data.taken)},

@@ -35,8 +35,10 @@
 #include <cmath>
 #include <cstdint>
 #include <filesystem>
+#include <format>
 #include <iostream>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <string>
 #include <string_view>
@@ -241,10 +243,8 @@ private:
   }
 
   [[nodiscard]] std::vector<std::string> longest_history_first() {
-    std::vector<std::string> places;
-    for (const auto& source : history_sources(told_.addresses, nodes_))
-      places.push_back(source.second);
-    return places;
+    return history_sources(told_.addresses, nodes_) | std::views::values
+           | std::ranges::to<std::vector>();
   }
 
   [[nodiscard]] bool uses_stream() const { return told_.file == standard_stream; }
@@ -263,7 +263,7 @@ private:
       if (!written)
         return refuse(written.error());
       if (got.succeeded() && to.is_complete()) {
-        report("saved " + std::to_string(to.size()) + " bytes");
+        report(std::format("saved {} bytes", to.size()));
         return is_doubtful_ ? exit_code::weakened : exit_code::done;
       }
       asker_.complain(*at, got.succeeded()
@@ -322,7 +322,8 @@ private:
     auto path = told_.file;
     if (is_doubtful_ && told_.replace && std::filesystem::exists(path, unknown)) {
       path += ".doubtful";
-      err_ << "nodectl: " << printable(told_.file + " stays, and the new backup is " + path)
+      err_ << "nodectl: "
+           << printable(std::format("{} stays, and the new backup is {}", told_.file, path))
            << '\n';
     }
     if (const auto done = make_way(path, data).and_then([&] { return draft.keep_as(path); }); !done)

@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <ostream>
 #include <string>
 #include <thread>
@@ -43,10 +44,10 @@ public:
         end = open_in(now) < before ? deadline() : end;
       }
       if (open_in(now) > 0)
-        service_.refuse(now["states"].text + " states and " + now["running"].text
-                        + " messages still need a previous struct, and " + now["paused"].text
-                        + " of those names are paused: see nodectl pauses, and then repeat this "
-                          "command");
+        service_.refuse(
+            std::format("{} states and {} messages still need a previous struct, and {} of those "
+                        "names are paused: see nodectl pauses, and then repeat this command",
+                        now["states"].text, now["running"].text, now["paused"].text));
       refuse_dead_letters(now, "the conversion is not complete", "revive or erase it");
       out << "no state has a previous struct, so the next release may retire it\n";
     }
@@ -76,10 +77,9 @@ private:
 
   void refuse_dead_letters(const json_tree& now, const std::string& result, const char* remedy) {
     for (const auto& one : now["stranded"].items)
-      service_.refuse(result + ", because message " + one["id"].text + " of the kind "
-                      + one.bytes_in("kind")
-                      + " was set aside after a request of the previous struct: " + remedy
-                      + ", see nodectl aside");
+      service_.refuse(std::format("{}, because message {} of the kind {} was set aside after a "
+                                  "request of the previous struct: {}, see nodectl aside",
+                                  result, one["id"].text, one.bytes_in("kind"), remedy));
   }
 
   /// Returns the members with `mailboxes`. They have no conversions before protocol version 13.

@@ -13,6 +13,7 @@
 #include "options.hpp"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <optional>
 #include <ostream>
@@ -61,13 +62,13 @@ public:
     std::vector<std::string> found;
     for (const auto& one : requests()) {
       const auto prefix = member_in(one["name"].text);
-      if (one["structure"].text == structure && std::ranges::count(found, prefix) == 0
+      if (one["structure"].text == structure && !std::ranges::contains(found, prefix)
           && (told_.data.member.empty() || prefix == told_.data.member + '.'))
         found.push_back(prefix);
     }
     if (found.empty())
-      refuse("the service has no " + structure
-             + (told_.data.member.empty() ? "" : " in the member " + told_.data.member));
+      refuse(std::format("the service has no {}{}", structure,
+                         told_.data.member.empty() ? "" : " in the member " + told_.data.member));
     return found;
   }
 

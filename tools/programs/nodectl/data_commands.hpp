@@ -24,6 +24,7 @@
 #include "topic_follower.hpp"
 
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <istream>
 #include <map>
@@ -107,7 +108,7 @@ private:
       service_.refuse("the fields of " + data_.request + " must be a JSON object",
                       exit_code::bad_options);
     if (own_name == "queue.purge")
-      confirm("up to " + std::to_string(count_jobs(member, given)) + " jobs");
+      confirm(std::format("up to {} jobs", count_jobs(member, given)));
     if (own_name == "mailboxes.erase_names" || own_name == "mailboxes.erase_actors")
       service_.refuse("use erase-actors, which counts the actors first");
     if (own_name == "topics.erase")
@@ -202,8 +203,7 @@ private:
     if (in_.bad())
       service_.refuse("cannot read the standard input", exit_code::bad_options);
     if (body.size() > most)
-      service_.refuse("the standard input exceeds the " + std::to_string(most)
-                          + " bytes of a request",
+      service_.refuse(std::format("the standard input exceeds the {} bytes of a request", most),
                       exit_code::bad_options);
     if (body.find_first_not_of(" \t\r\n") == body.npos)
       service_.refuse("the standard input is empty; write {} for a request without fields",
@@ -382,7 +382,7 @@ private:
     each_name([&](const json_tree&) { ++count; });
     if (count == 0)
       service_.refuse("no actor begins with " + escaped(address()), exit_code::unmet);
-    confirm(std::to_string(count) + " actors that begin with " + escaped(address()));
+    confirm(std::format("{} actors that begin with {}", count, escaped(address())));
     eraser.erase_in_pause();
   }
 
@@ -482,14 +482,15 @@ private:
     if (data_.all)
       each_aside([&](const json_tree& one) { ids.push_back(one["id"].text); });
     if (data_.all && verb == "erase" && !ids.empty())
-      confirm(std::to_string(ids.size()) + " messages");
+      confirm(std::format("{} messages", ids.size()));
     const aside_settler settler{service_, verb, out_};
     if (data_.all)
       return settler.settle_all(ids);
     if (const auto missing = settler.settle_each(ids); !missing.empty())
-      service_.refuse(std::string{"these messages are not set aside"}
-                          + (verb == "erase" ? ":" : ", or their timers were canceled:") + missing,
-                      exit_code::unmet);
+      service_.refuse(
+          std::format("these messages are not set aside{}{}",
+                      verb == "erase" ? ":" : ", or their timers were canceled:", missing),
+          exit_code::unmet);
   }
 
   // -- queues -------------------------------------------------------------------------------------
@@ -563,7 +564,7 @@ private:
       each_topic([&](const json_tree&) { ++count; });
       if (count == 0)
         service_.refuse("no topic begins with " + escaped(address()), exit_code::unmet);
-      confirm(std::to_string(count) + " topics that begin with " + escaped(address()));
+      confirm(std::format("{} topics that begin with {}", count, escaped(address())));
       fields += R"(,"is_prefix":true)";
     }
     for (bool has_more = true; has_more;) {

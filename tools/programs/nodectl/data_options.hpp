@@ -59,7 +59,7 @@ struct data_options {
       "revive",        "erase-aside", "erase-actors", "raise-kinds",  "queues", "history",
       "finish-update", "topics",      "follow",       "erase-topics", "pause",  "resume",
       "set-aside",     "set-state",   "cancel-timer", "purge",        "compare"};
-  return std::ranges::count(all, name) > 0;
+  return std::ranges::contains(all, name);
 }
 
 namespace detail {

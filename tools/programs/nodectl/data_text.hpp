@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <string>
 #include <vector>
@@ -121,8 +122,8 @@ namespace nodectl {
     text += "\nmore     entries: repeat this with --after " + printable(actor["rest"].text);
   text += "\nhost     " + host + "\nwaiting  " + actor["waiting"].dump();
   if (actor["waiting"].text != "0")
-    text += ", the first for " + seconds_in(actor, "age") + " with " + actor["retries"].dump()
-            + " retries";
+    text += std::format(", the first for {} with {} retries", seconds_in(actor, "age"),
+                        actor["retries"].dump());
   for (const auto& one : actor["messages"].items)
     text += "\nmessage  " + printable(one["id"].text) + ' ' + message_text(one);
   if (const auto& awaited = actor["waits_for"]; !awaited.items.empty())

@@ -129,7 +129,7 @@ private:
     if (!member.empty())
       what.query.emplace_back("member", member);
     service_.ask(what);
-    wait_while([&] { return std::ranges::count(open_steps(), step) > 0; });
+    wait_while([&] { return std::ranges::contains(open_steps(), step); });
   }
 
   const options& told_;

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <format>
 #include <string>
 #include <vector>
 
@@ -45,8 +46,9 @@ namespace detail {
   const auto limit = number_in(status, "sessions_max");
   if (5 * open <= 4 * limit)
     return {};
-  return "sessions: " + std::to_string(open) + " are open, and sessions_max is "
-         + std::to_string(limit) + "; find the caller that leaks them, or raise the setting\n";
+  return std::format("sessions: {} are open, and sessions_max is {}; find the caller that leaks "
+                     "them, or raise the setting\n",
+                     open, limit);
 }
 
 } // namespace detail
@@ -63,7 +65,7 @@ namespace detail {
   for (const auto& member : items_in(best, "members")) {
     const auto id = text_in(member, "id");
     const auto view = detail::view_of(member, all);
-    const bool votes = std::ranges::count(voters, id) > 0;
+    const bool votes = std::ranges::contains(voters, id);
     if (votes && !detail::is_silent(view))
       ++replying;
     const auto role = text_in(view.own.is_null() ? view.report : view.own, "role");
@@ -78,8 +80,7 @@ namespace detail {
     if (text_in(status, "cluster") != text_in(best, "cluster"))
       weaknesses += called(status) + ": is not in this cluster\n";
   weaknesses += detail::session_weakness(best);
-  const auto count = std::to_string(replying) + " of " + std::to_string(voters.size())
-                     + " voters reply\n" + weaknesses;
+  const auto count = std::format("{} of {} voters reply\n{}", replying, voters.size(), weaknesses);
   if (leader.empty() || 2 * replying <= voters.size())
     return {exit_code::no_leader, "no leader: " + count};
   if (!weaknesses.empty())

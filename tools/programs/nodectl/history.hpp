@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <ostream>
 #include <string>
@@ -80,7 +81,7 @@ private:
       if (!std::exchange(has_begun_, true))
         err_ << "nodectl: the kept history begins with entry " << first << '\n';
       else if (first > from_)
-        gaps_ += ' ' + std::to_string(from_) + " to " + std::to_string(first - 1) + ',';
+        gaps_ += std::format(" {} to {},", from_, first - 1);
       if (page["has_outcomes"].text == "false" && !std::exchange(has_warned_, true))
         err_ << "nodectl: the state machine of " << at
              << " did not reply, so results without an effect have no mark\n";
@@ -116,9 +117,10 @@ private:
         const auto whole = one[one["alias"].text.empty() ? "name" : "alias"].text;
         known.insert(known.end(), {whole, whole.substr(whole.find_last_of("./:") + 1)});
       }
-    if (std::ranges::count(known, name) == 0)
-      service_.refuse("--request: neither these entries nor nodectl api have a command or message "
-                      + understudy::web::in_quotes(name) + understudy::hint_at(name, known));
+    if (!std::ranges::contains(known, name))
+      service_.refuse(std::format(
+          "--request: neither these entries nor nodectl api have a command or message {}{}",
+          understudy::web::in_quotes(name), understudy::hint_at(name, known)));
   }
 
   const options& told_;

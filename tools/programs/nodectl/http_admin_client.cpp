@@ -86,8 +86,9 @@ public:
     if (!await(limit, [&](auto done) { stream_.handshake(asio::ssl::stream_base::client, done); }))
       return std::nullopt;
     if (const auto verdict = SSL_get_verify_result(&session); verdict != X509_V_OK)
-      return unreachable("its certificate is not trusted; check --authority and the host in "
-                         + with.option + " (" + X509_verify_cert_error_string(verdict) + ')');
+      return unreachable(
+          std::format("its certificate is not trusted; check --authority and the host in {} ({})",
+                      with.option, X509_verify_cert_error_string(verdict)));
     return unreachable("the TLS handshake failed; check that the node has " + with.option
                        + "-certificate");
   }
@@ -237,9 +238,9 @@ private:
 };
 
 std::string text_of(const request& what, const admin_address& to, const std::string& token) {
-  auto text = what.method + ' ' + what.target() + " HTTP/1.1\r\nHost: " + host_and_port(to.at)
-              + "\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: "
-              + std::to_string(what.body.size()) + "\r\n";
+  auto text = std::format("{} {} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nContent-Type: "
+                          "application/json\r\nContent-Length: {}\r\n",
+                          what.method, what.target(), host_and_port(to.at), what.body.size());
   if (!token.empty())
     text += "Authorization: Bearer " + token + "\r\n";
   for (const auto& [name, value] : what.headers)

@@ -20,6 +20,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <expected>
+#include <format>
 #include <functional>
 #include <istream>
 #include <optional>
@@ -168,7 +169,7 @@ private:
     if (const auto revision = told_.keys.if_revision) {
       what.query.emplace_back("conditional", "true");
       what.headers.emplace_back(*revision == 0 ? "If-None-Match" : "If-Match",
-                                *revision == 0 ? "*" : '"' + std::to_string(*revision) + '"');
+                                *revision == 0 ? "*" : std::format("\"{}\"", *revision));
     }
     const auto got = asker_.ask(told_.addresses, what);
     if (!got)

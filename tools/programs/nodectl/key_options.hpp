@@ -41,7 +41,7 @@ struct key_options {
 /// Returns true if a command uses the HTTP ports of nodes, instead of their admin ports.
 [[nodiscard]] inline bool is_key_command(std::string_view name) {
   constexpr std::array<std::string_view, 6> all{"get", "put", "delete", "list", "watch", "queues"};
-  return std::ranges::count(all, name) > 0;
+  return std::ranges::contains(all, name);
 }
 
 namespace detail {

@@ -22,6 +22,7 @@
 #include <charconv>
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -190,7 +191,7 @@ inline void check_address(const std::string& text, const options& o,
 /// Checks the files of a backup or a recovery.
 inline void check_files(const options& o, std::vector<std::string>& found) {
   if ((o.command == "restore" && o.file == standard_stream)
-      || std::ranges::count(o.paths, standard_stream) > 0)
+      || std::ranges::contains(o.paths, standard_stream))
     found.push_back(o.command + " cannot read the standard input; write ./- for a file named -");
   for (std::size_t i = 1; i < o.node_options.size(); ++i)
     if (const auto& name = o.node_options[i - 1];
@@ -221,11 +222,11 @@ inline void check_options(const options& o, std::vector<std::string>& found) {
   understudy::web::check_file("--authority", o.authority, found);
   check_files(o, found);
   if (!(o.interval >= 0.1 && o.interval <= 3'600))
-    found.push_back("--interval must be from 0.1 to 3600 seconds, but is "
-                    + std::to_string(o.interval));
+    found.push_back(
+        std::format("--interval must be from 0.1 to 3600 seconds, but is {}", o.interval));
   if (!(o.timeout > 0 && o.timeout <= timeout_max))
-    found.push_back("--timeout must be above 0 and at most 60 seconds, but is "
-                    + std::to_string(o.timeout));
+    found.push_back(
+        std::format("--timeout must be above 0 and at most 60 seconds, but is {}", o.timeout));
   if (row && row->command.at_one_node && o.node.empty() && o.addresses.size() > 1)
     found.push_back(o.command + " needs the NAME of a node, because --admin has several addresses");
 }
@@ -250,16 +251,18 @@ inline void check_options(const options& o, std::vector<std::string>& found) {
             known.push_back("--" + one);
       const auto name = extra.substr(0, extra.find('='));
       if (!taken.empty() && taken.front()->get_option_no_throw(name))
-        return name + " must follow the command: " + taken.front()->get_name() + ' ' + extra;
-      return "unknown option " + in_quotes(name) + understudy::hint_at(name, known);
+        return std::format("{} must follow the command: {} {}", name, taken.front()->get_name(),
+                           extra);
+      return std::format("unknown option {}{}", in_quotes(name), understudy::hint_at(name, known));
     }
   if (!rest.empty() && taken.empty())
-    return "unknown command " + in_quotes(rest.front())
-           + understudy::hint_at(rest.front(), commands_of(app));
+    return std::format("unknown command {}{}", in_quotes(rest.front()),
+                       understudy::hint_at(rest.front(), commands_of(app)));
   if (taken.empty() && dynamic_cast<const CLI::RequiredError*>(&e))
     return "a command is missing";
   if (!rest.empty())
-    return taken.front()->get_name() + " has the unexpected argument " + in_quotes(rest.front());
+    return std::format("{} has the unexpected argument {}", taken.front()->get_name(),
+                       in_quotes(rest.front()));
   return e.what();
 }
 

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <ostream>
 #include <string>
 #include <utility>
@@ -29,8 +30,7 @@ public:
       const auto read = now.read_bytes / 1'000'000;
       const auto total = std::max(now.total_bytes / 1'000'000, read);
       if (terminal_ && total > 0)
-        replace_by(step + ": " + std::to_string(read) + " of " + std::to_string(total) + " MB ("
-                   + std::to_string(read * 100 / total) + " %)");
+        replace_by(std::format("{}: {} of {} MB ({} %)", step, read, total, read * 100 / total));
     };
   }
 

@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <ostream>
 #include <string>
@@ -127,7 +128,8 @@ private:
       else if (one["replies"].text != "true")
         left += name + " cannot be reached; ";
       else
-        left += name + " has not finished" + (problem.empty() ? "" : " (" + problem + ')') + "; ";
+        left += std::format("{} has not finished{}; ", name,
+                            problem.empty() ? "" : " (" + problem + ')');
     }
     if (!left.empty())
       service_.refuse("the purge is incomplete: " + left + "repeat it when all nodes are ready",

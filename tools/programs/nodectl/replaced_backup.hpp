@@ -8,6 +8,7 @@
 #include <understudy/storage/remains_image.hpp>
 
 #include <filesystem>
+#include <format>
 #include <string>
 #include <system_error>
 
@@ -34,16 +35,15 @@ set_aside_precious(const std::string& path, const understudy::remains& next) {
   if (is_own && old->last().index <= next.last().index)
     return std::string{};
   const auto first_choice
-      = path
-        + (is_own ? ".entry-" + std::to_string(old->last().index.value) : ".cluster-" + cluster);
+      = path + (is_own ? std::format(".entry-{}", old->last().index.value) : ".cluster-" + cluster);
   const std::string what = is_own ? "is a newer backup" : "is not a backup of this cluster";
   auto aside = first_choice;
   for (int copy = 2; files::exists(aside, why); ++copy)
-    aside = first_choice + '.' + std::to_string(copy);
+    aside = std::format("{}.{}", first_choice, copy);
   if (files::rename(path, aside, why); why)
     return fail(understudy::errc::storage_failed,
-                "cannot rename " + path + ", which " + what + ": " + why.message());
-  return path + ' ' + what + ", so it is now " + aside;
+                std::format("cannot rename {}, which {}: {}", path, what, why.message()));
+  return std::format("{} {}, so it is now {}", path, what, aside);
 }
 
 } // namespace nodectl

@@ -14,6 +14,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -26,25 +27,25 @@ namespace nodectl {
 rescue(const std::vector<understudy::remains>& all, const options& told, std::ostream& out) {
   using understudy::errc;
   const understudy::log_index failed{told.before};
-  const auto name = "entry " + std::to_string(told.before);
+  const auto name = std::format("entry {}", told.before);
   std::size_t newest = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto roster = all[i].members().content;
     if (!roster)
       return fail(errc::invalid_option, told.paths[i] + " has no data of a cluster");
     if (roster->cluster != all.front().members().content->cluster)
-      return fail(errc::cluster_mismatch,
-                  told.paths[i] + " and " + told.paths.front() + " belong to different clusters");
+      return fail(errc::cluster_mismatch, std::format("{} and {} belong to different clusters",
+                                                      told.paths[i], told.paths.front()));
     if (const auto& base = all[i].kept.base; base && base->at.index >= failed)
-      return fail(errc::rejected, "the node of " + told.paths[i] + " has applied " + name);
+      return fail(errc::rejected,
+                  std::format("the node of {} has applied {}", told.paths[i], name));
     if (all[i].last() > all[newest].last())
       newest = i;
   }
   return backup_before(all[newest], failed).and_then([&](const understudy::remains& backup) {
     return write_remains(backup, told.file, understudy::if_exists::refuse, out).transform([&] {
-      return "saved " + told.paths[newest] + " up to " + last_entry_of(backup)
-             + ", without entries " + std::to_string(told.before) + " to "
-             + std::to_string(all[newest].last().index.value);
+      return std::format("saved {} up to {}, without entries {} to {}", told.paths[newest],
+                         last_entry_of(backup), told.before, all[newest].last().index.value);
     });
   });
 }
@@ -53,8 +54,9 @@ rescue(const std::vector<understudy::remains>& all, const options& told, std::os
 [[nodiscard]] inline std::string why_not_before(const understudy::remains& all,
                                                 std::uint64_t first) {
   if (const auto& base = all.kept.base; base && base->at.index.value >= first)
-    return "the kept history begins with entry " + std::to_string(base->at.index.value + 1)
-           + ". Add the other nodes to --admin, which may have more, or restore an older backup";
+    return std::format("the kept history begins with entry {}. Add the other nodes to --admin, "
+                       "which may have more, or restore an older backup",
+                       base->at.index.value + 1);
   if (all.last().index.value < first)
     return "the log ends with " + last_entry_of(all) + "; take the entry from nodectl history";
   return {};
@@ -77,9 +79,8 @@ rescue(const std::vector<understudy::remains>& all, const options& told, std::os
       .and_then([&](understudy::remains backup) {
         backup.failed.reset();
         return write_remains(backup, told.file, then, out).transform([&] {
-          return "saved up to " + last_entry_of(backup) + ", without entry "
-                 + std::to_string(told.before) + " and " + std::to_string(later)
-                 + (later == 1 ? " later command" : " later commands");
+          return std::format("saved up to {}, without entry {} and {}{}", last_entry_of(backup),
+                             told.before, later, later == 1 ? " later command" : " later commands");
         });
       });
 }

@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <format>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -56,8 +57,8 @@ namespace nodectl {
   ::execv(arguments.front(), arguments.data());
   const auto why = std::generic_category().message(errno);
   return {understudy::errc::invalid_option,
-          "cannot run '" + words.front() + "': " + why
-              + "; set --program to the node program or your service"};
+          std::format("cannot run '{}': {}; set --program to the node program or your service",
+                      words.front(), why)};
 }
 
 } // namespace nodectl

@@ -8,6 +8,7 @@
 #include "data_options.hpp"
 #include "data_text.hpp"
 
+#include <format>
 #include <set>
 #include <string>
 #include <string_view>
@@ -54,8 +55,8 @@ inline bool keep_omitted(json_tree& given, const json_tree& stored) {
     auto what = request{"PUT", path, {{"member", told.member}}, has_kept ? whole.dump() : json};
     const auto& seen = actor["digest"].text;
     if (told.digest && std::to_string(*told.digest) != seen)
-      service.refuse("nothing has changed, because the state now has the digest " + seen + ": "
-                         + value_text(actor, "state"),
+      service.refuse(std::format("nothing has changed, because the state now has the digest {}: {}",
+                                 seen, value_text(actor, "state")),
                      exit_code::unmet);
     const auto& version = actor["state_version"].text; // the fields are those that the actor has
     if (!version.empty())

@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <set>
 #include <string>
@@ -286,7 +287,7 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
       leader = called(m);
   }
   for (const auto& s : all)
-    if (std::ranges::find(listed, text_in(s, "id")) == listed.end())
+    if (!std::ranges::contains(listed, text_in(s, "id")))
       rows.push_back(detail::row_of(detail::view_of(s, all), best));
   const bool has_one_version = detail::number_in(best, "service_version") > 0;
   const auto version = text_in(best, has_one_version ? "service_version" : "version_in_use");
@@ -294,9 +295,10 @@ inline void add_zone_column(std::vector<std::vector<std::string>>& rows,
     for (auto& row : rows)
       row.erase(row.begin() + 4);
   detail::add_zone_column(rows, items_in(best, "members"));
-  std::string text = table(rows) + leader + " leads in term " + text_in(best, "term") + ", "
-                     + std::to_string(items_in(best, "voters").size()) + " vote, entry "
-                     + text_in(part_in(best, "log"), "commit") + " is committed";
+  std::string text
+      = std::format("{}{} leads in term {}, {} vote, entry {} is committed", table(rows), leader,
+                    text_in(best, "term"), items_in(best, "voters").size(),
+                    text_in(part_in(best, "log"), "commit"));
   if (!version.empty())
     text += ", version " + version + " is used";
   text += '\n';
@@ -368,11 +370,11 @@ namespace detail {
 
 [[nodiscard]] inline std::string safety_text(const nlohmann::json& verdict) {
   const auto name = called(part_in(verdict, "member"));
-  const auto text = detail::is_true(verdict, "safe")
-                        ? name + " can be stopped\n"
-                        : name + " should not be stopped: " + text_in(verdict, "why") + '\n';
+  const auto text = detail::is_true(verdict, "safe") ? name + " can be stopped\n"
+                                                     : std::format("{} should not be stopped: {}\n",
+                                                                   name, text_in(verdict, "why"));
   const auto zones = detail::survival_line(verdict);
-  return zones.empty() ? text : text + "without it, " + zones;
+  return zones.empty() ? text : std::format("{}without it, {}", text, zones);
 }
 
 /// Returns `pattern` as a line, with the value from `body` for each `{field}`. The value of a

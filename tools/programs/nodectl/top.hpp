@@ -15,6 +15,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <future>
 #include <ostream>
@@ -37,7 +38,7 @@ using terminal_height = std::function<std::size_t()>;
   for (std::size_t row = 1; row < height && !text.empty(); ++row) { // the cursor needs the last row
     const auto left = std::ranges::count(text, '\n');
     if (row + 1 == height && left > 1)
-      add("... " + std::to_string(left) + " more lines");
+      add(std::format("... {} more lines", left));
     else
       add(understudy::take_line(text));
   }
@@ -65,9 +66,9 @@ struct top_page {
       all.push_back(std::move(got.body));
     else
       complaints += complaint_about(told.addresses[i], got);
-  return {understudy::web::as_utc(std::chrono::system_clock::now()) + "  "
-              + std::to_string(all.size()) + " of " + std::to_string(replies.size())
-              + " addresses reply\n" + status_table(all) + complaints,
+  return {std::format("{}  {} of {} addresses reply\n{}{}",
+                      understudy::web::as_utc(std::chrono::system_clock::now()), all.size(),
+                      replies.size(), status_table(all), complaints),
           !all.empty()};
 }
 

@@ -16,6 +16,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/base/machine/undo_log.hpp>
 #include <understudy/detail/base/wire/members.hpp>
@@ -157,7 +158,7 @@ private:
       throw std::logic_error{"the command changes " + detail::member_text<Tag>()
                              + " after apply_last"};
     if (steps_.size() == steps_max)
-      refuse("the command applies more than " + std::to_string(steps_max) + " commands to members");
+      refuse(formatted("the command applies more than {} commands to members", steps_max));
     auto body = encode_or_refuse<machine>(what);
     require<Tag>(detail::needs_in_list<machine>(body, protocol_));
     if (const auto good = detail::check_as<machine, C>(body); !good)

@@ -19,6 +19,7 @@
 /// From protocol 12 on, a ready-made structure runs in the version of the protocol. Its numbers
 /// here then select only its added fields.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/structure_numbers.hpp>
 #include <understudy/detail/structures/tables/before_switch.hpp>
 #include <understudy/machine.hpp>
@@ -232,17 +233,18 @@ template <class M, class Tag> struct member_versions {
   [[nodiscard]] static std::string step_to_add_fields(std::uint32_t version,
                                                       std::uint32_t cluster = version_of<M>) {
     const auto next = std::to_string(cluster + 1);
-    return "add raises_fields<" + next + ", " + tag_name<Tag>() + ", " + std::to_string(version)
-           + "> to the version table, and set machine_version to " + next;
+    return formatted(
+        "add raises_fields<{}, {}, {}> to the version table, and set machine_version to {}", next,
+        tag_name<Tag>(), version, next);
   }
 
   /// Returns the change of `M` that gives the member its `version`.
   [[nodiscard]] static std::string step_to_add_row(std::uint32_t version) {
     const auto next = std::to_string(version_of<M> + 1);
-    return "add raises_member<" + next + ", " + tag_name<Tag>() + ", " + std::to_string(version)
-           + (has_service_version<M> ? "> to service_version, and raise its number to "
-                                     : "> to the version table, and set machine_version to ")
-           + next;
+    return formatted("add raises_member<{}, {}, {}{}{}", next, tag_name<Tag>(), version,
+                     has_service_version<M> ? "> to service_version, and raise its number to "
+                                            : "> to the version table, and set machine_version to ",
+                     next);
   }
 
   /// Returns the reason why a request cannot run in `cluster`.
@@ -254,21 +256,20 @@ template <class M, class Tag> struct member_versions {
     const bool is_apart = counts_fields || has_service_version<M>
                           || (holds_foreign_fields<machine> && needs.fields > version_of<machine>);
     if (is_apart && first_for({.fields = needs.fields}) == no_version)
-      return lack(cause::none, "the request sets fields of version " + std::to_string(needs.fields)
-                                   + " in " + member_text<Tag>() + ": "
-                                   + step_to_add_fields(needs.fields));
+      return lack(cause::none,
+                  formatted("the request sets fields of version {} in {}: {}", needs.fields,
+                            member_text<Tag>(), step_to_add_fields(needs.fields)));
     const auto version = is_apart ? needs.type : std::max(needs.type, needs.fields);
     if (needed > version_of<M> && follows_protocol<machine> && needs.type > in(version_of<M>))
       return lack(cause::needs_switch, "the request for " + member_text<Tag>()
                                            + " needs a newer version of its structure: update all "
                                              "nodes, and run nodectl finish-update");
     if (needed == no_version)
-      return lack(cause::none, "the request needs version " + std::to_string(version) + " of "
-                                   + member_text<Tag>() + ": " + step_to_add_row(version));
-    return lack(cause::needs_switch, "the request for " + member_text<Tag>() + " needs version "
-                                         + std::to_string(needed)
-                                         + " of the state machine, but its receiver uses version "
-                                         + std::to_string(cluster));
+      return lack(cause::none, formatted("the request needs version {} of {}: {}", version,
+                                         member_text<Tag>(), step_to_add_row(version)));
+    return lack(cause::needs_switch, formatted("the request for {} needs version {} of the state "
+                                               "machine, but its receiver uses version {}",
+                                               member_text<Tag>(), needed, cluster));
   }
 };
 

@@ -124,8 +124,8 @@ TEST_CASE("had_no_effect is false for each error after which a command may have 
 }
 
 TEST_CASE("a text is private unless its author makes it public") {
-  CHECK(fail(errc::rejected, "secret").value().public_text.empty());
-  CHECK(fail_publicly(errc::rejected, "sold out").value().public_text == "sold out");
+  CHECK(fail(errc::rejected, "secret").error().public_text.empty());
+  CHECK(fail_publicly(errc::rejected, "sold out").error().public_text == "sold out");
   const auto thrown = detail::partly_public(errc::rejected, "it threw", ": secret");
   CHECK(detail::published(thrown).public_text == "it threw");
   CHECK(detail::wrapped(errc::timed_out, "late: ", thrown).public_text == "late: it threw");

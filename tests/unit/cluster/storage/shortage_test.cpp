@@ -76,9 +76,9 @@ TEST_CASE("a start that runs out of descriptors does not report damage") {
 
 TEST_CASE("a shortage counts as a full disk, but not in a sync (D4)") {
   for (const int number : {EMFILE, ENFILE, ENOMEM}) {
-    CHECK(storage::detail::system_failure("create", "a", number).value().code
+    CHECK(storage::detail::system_failure("create", "a", number).error().code
           == errc::storage_full);
-    CHECK(storage::detail::sync_failure("a", number).value().code == errc::storage_failed);
+    CHECK(storage::detail::sync_failure("a", number).error().code == errc::storage_failed);
   }
 }
 

@@ -221,7 +221,8 @@ private:
                                    && to.voters.size() % 2 == 1;
       if (!from.joint() && to.joint() && !restores_parity)
         for (auto id : detail::sitting(from))
-          REQUIRE((detail::is_among(to.voters, id) || (!keeps_seats_ && was_absent_.contains(id))));
+          REQUIRE((std::ranges::contains(to.voters, id)
+                   || (!keeps_seats_ && was_absent_.contains(id))));
     }
   }
 

@@ -67,8 +67,8 @@ TEST_CASE("a crashed or silent voter loses its seat early if the majority of a s
     b.ask(id, stop_announced{});
   b.run(9s);
   CHECK(b.voters().size() == 3);
-  CHECK(detail::is_among(b.voters(), member_id{6}));
-  CHECK(detail::is_among(b.voters(), member_id{7}));
+  CHECK(std::ranges::contains(b.voters(), member_id{6}));
+  CHECK(std::ranges::contains(b.voters(), member_id{7}));
 }
 
 TEST_CASE("neither further marks nor a new leader postpone that beyond 2 s after the first mark") {

@@ -2,10 +2,12 @@
 #include <understudy/detail/runtime/recovery/remains_format.hpp>
 #include <understudy/page.hpp>
 #include <understudy/status/readiness.hpp>
+#include <understudy/structures/job_table.hpp>
 #include <understudy/understudy.hpp>
 
 #include <doctest/doctest.h>
 
+#include <format>
 #include <sstream>
 #include <string>
 
@@ -31,6 +33,31 @@ TEST_CASE("every public enum prints its names") {
                 page::access::admin)
         == "session;session_end;evicted;kept_seat;replace;second;admin;");
   CHECK(printed(decision{}) == std::string{to_string(decision{})} + ';');
+}
+
+TEST_CASE(
+    "std::format prints errors, ids and enums, and accepts the options of texts and numbers") {
+  CHECK(std::format("{}", failure{errc::rejected, "no {seats}", {}, "sold_out"})
+        == "rejected (sold_out): no {seats}");
+  CHECK(std::format("{:>8}|{:.4}", errc::stale, failure{errc::overloaded}) == "   stale|over");
+  CHECK(std::format("{} {:x} {:03}", log_index{7}, member_id{255}, term_number{4}) == "7 ff 004");
+  CHECK(std::format("{} {} {}", role::leader, node_event::kind::left, consistency::session)
+        == "leader left session");
+  CHECK(std::format("{} {}", structures::job_state::claimed, structures::unique_until::failed)
+        == "claimed failed");
+  CHECK(std::format("{}", refusal_status::gone) == "410");
+}
+
+enum class color : std::uint8_t { red };
+
+TEST_CASE("the library leaves the formatter of an application's enum to the application") {
+  CHECK_FALSE(std::formattable<color, char>);
+}
+
+TEST_CASE("value() of an expected<void> returns, or throws the reason") {
+  CHECK_NOTHROW(expected<void>{}.value());
+  const expected<void> refused = fail(errc::busy, "wait");
+  CHECK_THROWS_WITH_AS(refused.value(), "busy: wait", std::bad_expected_access<void>);
 }
 
 TEST_CASE("value() of a failure throws an exception that has the reason") {

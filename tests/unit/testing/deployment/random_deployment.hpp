@@ -401,8 +401,9 @@ private:
     for (auto i = first + 1; i < all.size(); ++i) {
       const auto& in = *all[i].content;
       for (const auto& name : running)
-        if (const auto id = scheduler_.id_of(name);
-            stops_in(in) > 0 && contains(in.outgoing, id) && !contains(in.voters, id))
+        if (const auto id = scheduler_.id_of(name); stops_in(in) > 0
+                                                    && std::ranges::contains(in.outgoing, id)
+                                                    && !std::ranges::contains(in.voters, id))
           run_.fail_run("L13", name + " runs, but loses its seat beside a voter that stops");
     }
   }
@@ -418,7 +419,8 @@ private:
     const auto id = scheduler_.id_of(name);
     const auto* own = look_up(in, id);
     if (name.starts_with('p') || (own && own->pinned) || !were_ready_.insert(id).second
-        || (contains(in.voters, id) && !in.joint()) || contains(in.outgoing, id))
+        || (std::ranges::contains(in.voters, id) && !in.joint())
+        || std::ranges::contains(in.outgoing, id))
       return;
     const auto& group = in.joint() ? in.outgoing : in.voters;
     const auto stops = [&](member_id one) { return look_up(in, one)->stopping; };
@@ -427,7 +429,7 @@ private:
     const auto has_stopped = [&](member_id one) { return stopped_.contains(one) && stops(one); };
     const auto running = std::ssize(group) - std::ranges::count_if(group, has_stopped);
     const auto could_pair = [&](const member& m) {
-      return m.id != id && !contains(group, m.id) && in_line(m) && run_.runs(m.id);
+      return m.id != id && !std::ranges::contains(group, m.id) && in_line(m) && run_.runs(m.id);
     };
     if (running % 2 == 1 && running >= 3 && std::ranges::none_of(in.members, could_pair))
       return; // the running voters form an odd group, which a single newcomer cannot join
@@ -457,7 +459,7 @@ private:
   [[nodiscard]] std::string leftovers() {
     const auto& in = committed();
     for (const auto& m : in.members)
-      if (!contains(in.voters, m.id) && !run_.runs(m.id))
+      if (!std::ranges::contains(in.voters, m.id) && !run_.runs(m.id))
         return run_.name_of(m.id) + " has ended, but is still a member";
     return weakness_of(in, [&](member_id id) { return run_.runs(id); });
   }
@@ -477,8 +479,8 @@ private:
 
   [[nodiscard]] bool is_whole(const configuration& in) {
     return std::ranges::all_of(in.voters, [&](member_id id) { return run_.runs(id); })
-           && std::ranges::all_of(ranked(in),
-                                  [&](member_id id) { return contains(in.voters, id); });
+           && std::ranges::all_of(
+               ranked(in), [&](member_id id) { return std::ranges::contains(in.voters, id); });
   }
 
   [[nodiscard]] bool is_changing() const {

@@ -11,6 +11,7 @@
 #include "table_transaction.hpp"
 
 #include <charconv>
+#include <format>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,7 +20,7 @@
 namespace node_program {
 
 [[nodiscard]] inline std::string entity_tag(understudy::log_index revision) {
-  return '"' + std::to_string(revision.value) + '"';
+  return std::format("\"{}\"", revision.value);
 }
 
 namespace detail {
@@ -61,10 +62,10 @@ preconditions_of(const http_request& asked, const std::string& key) {
       continue;
     const auto revisions = detail::revisions_in(*text, is_negative);
     if (!revisions)
-      return understudy::fail_publicly(understudy::errc::invalid_option,
-                                       std::string{"the header "} + name
-                                           + " must be * or tags in quotes such as \"12\", but is '"
-                                           + understudy::detail::cut_text(*text, 80) + "'");
+      return understudy::fail_publicly(
+          understudy::errc::invalid_option,
+          std::format("the header {} must be * or tags in quotes such as \"12\", but is '{}'", name,
+                      understudy::detail::cut_text(*text, 80)));
     tests.push_back({what, key, *revisions});
   }
   return tests;

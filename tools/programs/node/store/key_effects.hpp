@@ -12,6 +12,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <optional>
 #include <set>
@@ -171,8 +172,8 @@ inline void add_attendants(const understudy::change<key_value>& change,
 /// Returns an `id` without changes, so that a reader also resumes after the changes of other keys.
 /// Some readers keep an id only from an event with data. Its name hides it from `onmessage`.
 [[nodiscard]] inline std::string progress_event(understudy::log_index next, bool is_named) {
-  return "id: " + std::to_string(next.previous().value)
-         + (is_named ? "\nevent: progress\ndata\n\n" : "\n\n");
+  return std::format("id: {}{}", next.previous().value,
+                     is_named ? "\nevent: progress\ndata\n\n" : "\n\n");
 }
 
 /// Returns the events of all `changes` that concern `prefix`.

@@ -11,6 +11,7 @@
 #include "key_value.hpp"
 
 #include <cstdint>
+#include <format>
 #include <limits>
 #include <optional>
 #include <string>
@@ -59,10 +60,10 @@ struct metrics_view {
 
 /// Returns the tables in docs/reference/metrics.md.
 [[nodiscard]] inline std::string metrics_as_markdown() {
-  return understudy::markdown_table(understudy::node_metrics({}))
-         + "\nEvery service adds these metrics. Only the node program has those that begin with "
-           "`understudy_table_`:\n\n"
-         + understudy::markdown_table(program_metrics({}));
+  return std::format("{}\nEvery service adds these metrics. Only the node program has those that "
+                     "begin with `understudy_table_`:\n\n{}",
+                     understudy::markdown_table(understudy::node_metrics({})),
+                     understudy::markdown_table(program_metrics({})));
 }
 
 } // namespace node_program

@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <optional>
 #include <string>
@@ -178,9 +179,8 @@ public:
     *this = {};
     archive(version_);
     if (version_ == 0 || version_ > table_version)
-      throw understudy::wire::malformed{"has version " + std::to_string(version_)
-                                        + " of the machine, but this build supports "
-                                        + std::to_string(table_version)};
+      throw understudy::wire::malformed{std::format(
+          "has version {} of the machine, but this build supports {}", version_, table_version)};
     archive(keys_max_, bytes_max_);
     const auto count = archive.read_size();
     for (std::size_t i = 0; i < count; ++i) {

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <format>
 #include <optional>
 #include <set>
 #include <string>
@@ -42,22 +43,20 @@ struct table_checks : table_requests {
     if (key.empty())
       return "the key is empty";
     if (key.size() > key_bytes_max)
-      return "the key has " + std::to_string(key.size()) + " bytes; the maximum is "
-             + std::to_string(key_bytes_max);
+      return std::format("the key has {} bytes; the maximum is {}", key.size(), key_bytes_max);
     return std::nullopt;
   }
   [[nodiscard]] static complaint check_value(std::string_view name, std::string_view value,
                                              std::size_t most = value_bytes_max) {
     if (value.size() <= most)
       return std::nullopt;
-    return std::string{name} + " has " + std::to_string(value.size()) + " bytes; the maximum is "
-           + std::to_string(most);
+    return std::format("{} has {} bytes; the maximum is {}", name, value.size(), most);
   }
 
   [[nodiscard]] static complaint check_entry(std::string_view key, std::string_view value,
                                              understudy::interval ttl = {}) {
     if (ttl < understudy::interval{0} || ttl > ttl_max)
-      return "ttl must be from 0 to " + std::to_string(ttl_max.count()) + " seconds";
+      return std::format("ttl must be from 0 to {} seconds", ttl_max.count());
     const auto bad_key = check_key(key);
     return bad_key ? bad_key : check_value("the value", value);
   }
@@ -83,7 +82,7 @@ struct table_checks : table_requests {
 
   [[nodiscard]] static complaint check(const enter_line& c) {
     if (c.wait <= understudy::interval{0} || c.wait > wait_max)
-      return "wait must be above 0 and at most " + std::to_string(wait_max.count()) + " seconds";
+      return std::format("wait must be above 0 and at most {} seconds", wait_max.count());
     const auto bad = check_entry(c.key, {}, c.ttl);
     return bad ? bad : check_value("the value of a waiter", c.value, waiter_value_bytes_max);
   }
@@ -126,8 +125,7 @@ private:
   [[nodiscard]] static complaint check_count(std::string_view what, std::size_t count) {
     if (count <= parts_max)
       return std::nullopt;
-    return "there are " + std::to_string(count) + ' ' + std::string{what} + "; the maximum is "
-           + std::to_string(parts_max);
+    return std::format("there are {} {}; the maximum is {}", count, what, parts_max);
   }
 
   [[nodiscard]] static complaint check_part(const key_test& test) {
@@ -146,7 +144,7 @@ private:
   [[nodiscard]] static complaint check_list(const std::string& name, const std::vector<Part>& all) {
     for (std::size_t i = 0; i < all.size(); ++i)
       if (const auto bad = check_part(all[i]))
-        return name + '[' + std::to_string(i) + "]: " + *bad;
+        return std::format("{}[{}]: {}", name, i, *bad);
     return check_count("items in '" + name + "'", all.size());
   }
 
@@ -158,7 +156,7 @@ private:
     std::set<std::string_view> changed;
     for (std::size_t i = 0; i < steps.size(); ++i)
       if (steps[i].writes() && !changed.insert(steps[i].key).second)
-        return name + '[' + std::to_string(i) + "]: an earlier step already writes this key";
+        return std::format("{}[{}]: an earlier step already writes this key", name, i);
     return std::nullopt;
   }
 };

@@ -4,6 +4,7 @@
 /// \file
 /// Limits the memory of the large texts that streams have begun to send.
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <string>
@@ -36,10 +37,9 @@ public:
   }
 
   [[nodiscard]] std::size_t bytes() const {
-    std::size_t sum = 0;
-    for (const auto& one : slots_)
-      sum += size_of(one);
-    return sum;
+    return std::ranges::fold_left(slots_, std::size_t{0}, [](std::size_t sum, const auto& one) {
+      return sum + size_of(one);
+    });
   }
 
 private:

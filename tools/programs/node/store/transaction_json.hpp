@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <string>
 #include <utility>
@@ -158,7 +159,7 @@ inline void add_entry_fields(std::string& text, const key_entry& entry, bool wit
                                                     const std::vector<pushed_job>& jobs,
                                                     const understudy::receipt& at) {
   if (done.failed) {
-    const auto step = (done.succeeded ? "then[" : "else[") + std::to_string(*done.failed) + ']';
+    const auto step = std::format("{}{}]", done.succeeded ? "then[" : "else[", *done.failed);
     const auto error = http_error_named(to_string(done.what));
     return error_with(error.name, step + ": " + std::string{error.meaning}, {{"step", step}});
   }

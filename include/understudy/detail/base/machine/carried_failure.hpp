@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/detail/base/core/text/formatted.hpp>
+
 #include <cstdint>
 #include <stdexcept>
 #include <string>
@@ -14,7 +16,7 @@ struct carried_failure : std::runtime_error {
       : runtime_error{why}, command_name{std::move(of)} {}
 
   [[nodiscard]] std::string text() const {
-    return "apply(" + command_name + ", submitted by " + submitter + ") threw: " + what();
+    return formatted("apply({}, submitted by {}) threw: {}", command_name, submitter, what());
   }
 
   std::string command_name;

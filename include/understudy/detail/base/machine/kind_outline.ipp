@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/base/wire/request.hpp>
@@ -43,9 +44,10 @@ UNDERSTUDY_SEAM expected<void> load_kind_state(const kind_outline& kind, const s
   if (!stored.data)
     return {};
   if (stored.struct_since > kind.struct_since)
-    return fail_publicly(errc::version_unsupported, "the state has the new struct of version "
-                                                        + std::to_string(stored.struct_since)
-                                                        + ": update this program");
+    return fail_publicly(
+        errc::version_unsupported,
+        formatted("the state has the new struct of version {}: update this program",
+                  stored.struct_since));
   if (stored.version >= kind.struct_since)
     return wire::detail::decode_layers(stored.data->view(), "state", *kind.state, state)
         .transform([&] {
@@ -53,9 +55,10 @@ UNDERSTUDY_SEAM expected<void> load_kind_state(const kind_outline& kind, const s
             entry_fields{{kind.state, state}}.attach(stored.entries);
         });
   if (!kind.previous)
-    return fail_publicly(errc::version_unsupported, "the state has the struct before version "
-                                                        + std::to_string(kind.struct_since)
-                                                        + ", which this program has retired");
+    return fail_publicly(
+        errc::version_unsupported,
+        formatted("the state has the struct before version {}, which this program has retired",
+                  kind.struct_since));
   const wire::detail::any_value old{*kind.previous->state};
   return load_kind_state(*kind.previous, stored, old.get()).transform([&] {
     kind.convert(old.get(), state);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
@@ -51,9 +52,8 @@ UNDERSTUDY_SEAM expected<cluster_key> cluster_key::load(const std::string& path)
 
 UNDERSTUDY_SEAM expected<cluster_key> cluster_key::from(secret key) {
   if (key.size() < cluster_key_bytes_min || key.size() > cluster_key_bytes_max)
-    return fail(errc::invalid_option, "has " + std::to_string(key.size()) + " bytes, but needs "
-                                          + std::to_string(cluster_key_bytes_min) + " to "
-                                          + std::to_string(cluster_key_bytes_max));
+    return fail(errc::invalid_option, formatted("has {} bytes, but needs {} to {}", key.size(),
+                                                cluster_key_bytes_min, cluster_key_bytes_max));
   return cluster_key{std::make_shared<const secret>(std::move(key))};
 }
 

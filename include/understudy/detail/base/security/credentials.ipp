@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/security/file_changes.hpp>
 #include <understudy/detail/base/security/tls_context.hpp>
@@ -53,8 +54,9 @@ struct credentials::shared {
       why = next.complaint_about_issuer(side::acceptor);
     if (why.empty())
       return {};
-    return "has no valid chain to an authority in " + files.authority + " (" + why
-           + "); add a new authority to that file on all nodes first";
+    return formatted("has no valid chain to an authority in {} ({}); add a new authority to that "
+                     "file on all nodes first",
+                     files.authority, why);
   }
 
   const tls_files files;

@@ -8,6 +8,7 @@
 /// between.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 
 #include <endian.h>
@@ -92,7 +93,7 @@ file_failure(std::string_view what, const std::string& path, std::string_view wh
   std::vector<gid_t> own(static_cast<std::size_t>(std::max(0, ::getgroups(0, nullptr))));
   own.resize(
       static_cast<std::size_t>(std::max(0, ::getgroups(static_cast<int>(own.size()), own.data()))));
-  return group == ::getegid() || std::ranges::find(own, group) != own.end();
+  return group == ::getegid() || std::ranges::contains(own, group);
 }
 
 /// An entry of an ACL, as the kernel returns it: little-endian.
@@ -122,8 +123,9 @@ struct acl_entry {
   if ((found.st_mode & S_IRGRP) == 0)
     return {};
   if (found.st_uid != 0 && found.st_uid != ::geteuid())
-    return mode + " and belongs to user " + std::to_string(found.st_uid)
-           + "; set mode 0600, or make root or the user of this process the owner";
+    return formatted("{} and belongs to user {}; set mode 0600, or make root or the user of this "
+                     "process the owner",
+                     mode, found.st_uid);
   bool group_reads = acl.empty();
   for (const auto& one : acl) {
     const auto tag = (le16toh(one.rights) & acl_entry::may_read) != 0 ? le16toh(one.tag) : 0;
@@ -131,13 +133,13 @@ struct acl_entry {
     group_reads = group_reads || tag == acl_entry::owning_group;
     if ((tag == acl_entry::named_user && id != 0 && id != ::geteuid())
         || (tag == acl_entry::named_group && !is_own_group(id)))
-      return std::string{"has an ACL that gives access to "}
-             + (tag == acl_entry::named_user ? "user " : "group ") + std::to_string(id)
-             + "; remove that entry with setfacl";
+      return formatted("has an ACL that gives access to {}{}; remove that entry with setfacl",
+                       tag == acl_entry::named_user ? "user " : "group ", id);
   }
   if (group_reads && !is_own_group(found.st_gid))
-    return mode + ", which gives access to group " + std::to_string(found.st_gid)
-           + ", but this process is not in that group; set mode 0600";
+    return formatted(
+        "{}, which gives access to group {}, but this process is not in that group; set mode 0600",
+        mode, found.st_gid);
   return {};
 }
 
@@ -150,7 +152,7 @@ struct acl_entry {
     if (auto why = complaint_about_access(found, acl_of(file)); !why.empty())
       return why;
   if (found.st_size > static_cast<off_t>(bytes_max))
-    return "has more than " + std::to_string(bytes_max) + " bytes";
+    return formatted("has more than {} bytes", bytes_max);
   return {};
 }
 

@@ -8,6 +8,7 @@
 /// are not resumed, so each connection proves that the peer has its key.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/security/certificate_dates.hpp>
 #include <understudy/detail/base/security/certificate_expiry.hpp>
 #include <understudy/detail/base/security/certificate_names.hpp>
@@ -261,9 +262,10 @@ private:
       return detail::file_failure("key", files.key,
                                   "does not match the certificate in " + files.certificate);
     else if (found != chain.begin())
-      return detail::file_failure("certificate", files.certificate,
-                                  "must begin with the certificate of the key, which is number "
-                                      + std::to_string(found - chain.begin() + 1));
+      return detail::file_failure(
+          "certificate", files.certificate,
+          formatted("must begin with the certificate of the key, which is number {}",
+                    found - chain.begin() + 1));
     if (const auto why = detail::complaint_about_use(own, used_as); !why.empty())
       return detail::file_failure("certificate", files.certificate, why);
     if (SSL_CTX_use_certificate(&into, &own) != 1)

@@ -17,6 +17,7 @@
 /// \endcode
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/security/certificate_names.hpp>
 #include <understudy/detail/base/security/openssl.hpp>
 #include <understudy/detail/base/security/side.hpp>
@@ -82,8 +83,7 @@ public:
       // Passes the data on in pieces, so that OpenSSL can process each piece completely.
       const auto size = std::min(cipher.size(), room());
       if (size == 0) {
-        give_up("the peer's handshake exceeds " + std::to_string(limits_.handshake_bytes_max)
-                + " bytes");
+        give_up(formatted("the peer's handshake exceeds {} bytes", limits_.handshake_bytes_max));
         break;
       }
       std::size_t taken = 0;
@@ -111,8 +111,7 @@ public:
     if (said_goodbye_)
       return fail(errc::stopped, "TLS: this process has closed the session");
     if (bytes_waiting() + encrypted_size(plain.size()) > limits_.output_bytes_max)
-      return fail(errc::overloaded,
-                  "TLS: " + std::to_string(bytes_waiting()) + " bytes are already queued");
+      return fail(errc::overloaded, formatted("TLS: {} bytes are already queued", bytes_waiting()));
     if (plain.empty())
       return {};
     const detail::clean_errors scope;

@@ -13,6 +13,7 @@
 /// input, and could return an object of another type.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/bytes_pool.hpp>
 #include <understudy/detail/base/wire/shape.hpp>
 #include <understudy/detail/base/wire/unstorable.hpp>
@@ -54,8 +55,9 @@ namespace detail {
 /// A field has a version that its state machine lacks.
 struct unknown_mark : malformed {
   unknown_mark(std::uint32_t mark, std::uint32_t known)
-      : malformed{"a field is added_in<" + std::to_string(mark)
-                  + ">, but the state machine has version " + std::to_string(known) + ": raise it"},
+      : malformed{formatted(
+            "a field is added_in<{}>, but the state machine has version {}: raise it", mark,
+            known)},
         version{mark} {}
 
   std::uint32_t version;
@@ -64,7 +66,7 @@ struct unknown_mark : malformed {
 /// A value is nested deeper than its archive allows.
 struct too_deep : malformed {
   explicit too_deep(int limit)
-      : malformed{"values are nested more than " + std::to_string(limit) + " levels deep"} {}
+      : malformed{formatted("values are nested more than {} levels deep", limit)} {}
 };
 
 } // namespace detail
@@ -89,9 +91,9 @@ struct field_versions {
   /// because such fields would never be stored.
   [[nodiscard]] bool includes(std::uint32_t version) const {
     if (known == 0)
-      throw malformed{"a field is added_in<" + std::to_string(version)
-                      + ">, so its bytes depend on the version in use: call wire::encode_layered "
-                        "and wire::decode_layered"};
+      throw malformed{formatted("a field is added_in<{}>, so its bytes depend on the version in "
+                                "use: call wire::encode_layered and wire::decode_layered",
+                                version)};
     if (version > known)
       throw detail::unknown_mark{version, known};
     return version <= used;
@@ -526,8 +528,7 @@ public:
         break;
     }
     if (size > left() / item_bytes)
-      throw malformed{"a size is too large: items " + std::to_string(size) + ", remaining bytes "
-                      + std::to_string(left())};
+      throw malformed{formatted("a size is too large: items {}, remaining bytes {}", size, left())};
     return static_cast<std::size_t>(size);
   }
 
@@ -573,7 +574,7 @@ private:
 
   void require(std::size_t size) const {
     if (size > left())
-      throw malformed{"missing bytes at the end: " + std::to_string(size - left())};
+      throw malformed{formatted("missing bytes at the end: {}", size - left())};
   }
 
   [[gnu::noinline]] void extend(std::size_t size) {
@@ -635,7 +636,7 @@ template <number T> void load(input_archive& archive, T& value) {
 inline void load(input_archive& archive, bool& value) {
   const auto byte = std::to_integer<unsigned>(archive.take(1).front());
   if (byte > 1)
-    throw malformed{"a bool must be 0 or 1, and is " + std::to_string(byte)};
+    throw malformed{formatted("a bool must be 0 or 1, and is {}", byte)};
   value = byte == 1;
 }
 

@@ -227,7 +227,7 @@ description_builder::name_fields(const declared_fields& declared, std::size_t st
   for (std::size_t i = 0; i < std::min(names.size(), declared.places.size()); ++i) {
     const auto size = declared.places[i].size;
     const auto offset = start + offset_in(declared.object, declared.places[i].address);
-    bool is_covered = size == 0 || std::ranges::count(own.unstored, offset) > 0;
+    bool is_covered = size == 0 || std::ranges::contains(own.unstored, offset);
     for (auto& part : own.of->parts) {
       is_covered = is_covered || !part.offset || *part.offset - offset < size;
       if (part.name.empty() && part.offset == offset && part.extent == size)

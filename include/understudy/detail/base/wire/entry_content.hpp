@@ -13,6 +13,7 @@
 
 #include <understudy/core/bytes.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/wire/codec.hpp>
@@ -128,7 +129,7 @@ template <class Variant, std::size_t At = 0>
     else
       return what;
   } else {
-    throw wire::malformed{"unknown entry kind " + std::to_string(kind)};
+    throw wire::malformed{formatted("unknown entry kind {}", kind)};
   }
 }
 
@@ -139,7 +140,7 @@ template <class Variant>
   if (kind >= marked_kind)
     from(protocol);
   if (protocol > protocol_newest)
-    throw wire::malformed{"an entry needs protocol version " + std::to_string(protocol)};
+    throw wire::malformed{formatted("an entry needs protocol version {}", protocol)};
   const auto outer = from.select_protocol(protocol);
   auto content = read_kind<Variant>(from, kind % marked_kind);
   from.select_protocol(outer);

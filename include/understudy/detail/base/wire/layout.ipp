@@ -5,6 +5,7 @@
 /// Implements `build_types`.
 
 #include <understudy/core/digest.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/deep_stack.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
@@ -46,9 +47,8 @@ inline void trace_types(const build_types& of, std::uint32_t version, layout_tra
   for (std::size_t count = 0; const auto& one : lines)
     if (++count <= shown_max)
       text += (text.empty() ? "" : "; ") + one;
-  return lines.size() > shown_max
-             ? text + "; and " + std::to_string(lines.size() - shown_max) + " more"
-             : text;
+  return lines.size() > shown_max ? formatted("{}; and {} more", text, lines.size() - shown_max)
+                                  : text;
 }
 
 /// Cuts the deepest levels of `whole` until it fits a record.
@@ -107,11 +107,11 @@ compare_with(const build_types& own, const recorded_layout& stored, std::uint32_
     for (const auto& one : marks_of(triple))
       if (const auto mark = std::to_string(one.version);
           one.version > limit.newest && (one.is_certain || limit.is_of_service || !only_proofs))
-        lines.insert('`' + one.name + "` has the mark " + mark + ", but the version is "
-                     + std::to_string(limit.newest) + ": write `"
-                     + (limit.is_of_service ? "service_version<" + mark + ">`"
-                                            : "static constexpr std::uint32_t machine_version = "
-                                                  + mark + ";` in " + owner));
+        lines.insert(formatted(
+            "`{}` has the mark {}, but the version is {}: write `{}", one.name, mark, limit.newest,
+            limit.is_of_service
+                ? "service_version<" + mark + ">`"
+                : "static constexpr std::uint32_t machine_version = " + mark + ";` in " + owner));
   }
   return lines;
 }
@@ -216,19 +216,21 @@ UNDERSTUDY_SEAM expected<std::string> build_types::check(const recorded_layout& 
   if (stored.version == 0 || !list)
     return {};
   auto found = compare_with(*this, stored, known);
-  const auto version = "version " + std::to_string(stored.version);
+  const auto version = formatted("version {}", stored.version);
   if (!found.proofs.empty() && !overrides)
-    return fail(errc::version_unsupported, "this build would misread the data of " + version + ": "
-                                               + first_lines(found.proofs) + remedy_for(found));
+    return fail(errc::version_unsupported,
+                formatted("this build would misread the data of {}: {}{}", version,
+                          first_lines(found.proofs), remedy_for(found)));
   const auto clocks = is_kind ? expected<std::string>{} : check_new_fields(&stored);
   found.doubts.merge(found.proofs);
   if (!clocks || found.doubts.empty())
     return clocks;
-  return "the types differ from those of " + version + ": " + first_lines(found.doubts)
-         + (found.has_new_request ? ". Write `static constexpr std::uint32_t since = N;` in a new "
-                                    "request, and `adds_member<N, TAG>` for a new member"
-                                  : "")
-         + (clocks->empty() ? "" : ". ") + *clocks;
+  return formatted(
+      "the types differ from those of {}: {}{}{}{}", version, first_lines(found.doubts),
+      found.has_new_request ? ". Write `static constexpr std::uint32_t since = N;` in a new "
+                              "request, and `adds_member<N, TAG>` for a new member"
+                            : "",
+      clocks->empty() ? "" : ". ", *clocks);
 }
 
 UNDERSTUDY_SEAM std::vector<std::string> build_types::members_in(std::uint32_t version) const {
@@ -251,12 +253,12 @@ UNDERSTUDY_SEAM expected<void> build_types::check_own() const {
   trace_types(*this, UINT32_MAX, traced);
   if (const auto lines = unknown_marks(traced, true); !lines.empty() && !overrides)
     return fail(errc::version_unsupported,
-                "this build cannot encode its own types: " + first_lines(lines)
-                    + understudy::detail::build_note());
+                formatted("this build cannot encode its own types: {}{}", first_lines(lines),
+                          understudy::detail::build_note()));
   if (!traced.omitted().empty() && !overrides)
     return fail(errc::version_unsupported,
-                "this build would lose data: " + first_lines(traced.omitted())
-                    + understudy::detail::build_note());
+                formatted("this build would lose data: {}{}", first_lines(traced.omitted()),
+                          understudy::detail::build_note()));
   return {};
 }
 
@@ -287,7 +289,8 @@ build_types::check_new_fields(const recorded_layout* stored) const {
                              : ". If you have renamed a field, start once with --accept-types "
                                    + understudy::detail::build_digest()));
     }
-    warnings += (warnings.empty() ? "" : ". ") + first_lines(own) + one.why + ", in a new field";
+    warnings += formatted("{}{}{}, in a new field", warnings.empty() ? "" : ". ", first_lines(own),
+                          one.why);
   }
   return warnings;
 }

@@ -8,6 +8,7 @@
 /// one in the bytes, their sign or their unit of time, outside of all types with their own `load`.
 /// Each other difference is a doubt.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/layout_node.hpp>
 
 #include <algorithm>
@@ -94,7 +95,7 @@ private:
   /// Returns the first name that only `some` has, in quotes.
   [[nodiscard]] static std::string only_in(const items& some, const items& others) {
     for (const auto& one : some)
-      if (!one.name.empty() && std::ranges::count(others, one.name, &item::name) == 0)
+      if (!one.name.empty() && !std::ranges::contains(others, one.name, &item::name))
         return '`' + one.name + '`';
     return "a part";
   }
@@ -157,7 +158,7 @@ private:
     const auto [meant, means] = std::pair{meaning_of(before), meaning_of(now)};
     if (before.type != now.type && !before.type.empty() && !now.type.empty())
       note_meaning(meant != means && !meant.empty() && !means.empty(), at,
-                   "the type `" + before.type + "` is now `" + now.type + '`');
+                   formatted("the type `{}` is now `{}`", before.type, now.type));
     if (is_of_two_libraries(before, now) || is_of_two_libraries(now, before))
       return note_meaning(
           true, at,
@@ -253,9 +254,9 @@ private:
       if (by_position ? found != old : found < last) {
         note(true, at,
              '`' + name
-                 + (by_position ? "` has moved from position " + std::to_string(old + 1) + " to "
-                                      + std::to_string(found + 1)
-                                : "` has moved before `" + now[last].name + '`'));
+                 + (by_position
+                        ? formatted("` has moved from position {} to {}", old + 1, found + 1)
+                        : "` has moved before `" + now[last].name + '`'));
         return true;
       }
       last = found;
@@ -277,7 +278,7 @@ private:
         continue;
       }
       if (before[i].name != name && !before[i].name.empty() && !name.empty())
-        note(false, at, '`' + before[i].name + "` is now `" + name + '`');
+        note(false, at, formatted("`{}` is now `{}`", before[i].name, name));
       const place within{at.type, name.empty() ? at.field : name, at.is_strict};
       if (before[i].node->since != now[i].node->since)
         note(at.is_strict && before[i].name == name, within, "the version in its mark has changed");

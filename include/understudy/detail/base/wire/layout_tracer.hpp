@@ -4,6 +4,7 @@
 /// \file
 /// Builds the layout of a type from the values that its `serialize` passes to the archive.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/description.hpp>
 #include <understudy/detail/base/wire/layout_node.hpp>
@@ -251,18 +252,16 @@ private:
             "a serialize that passes the base and those fields");
     else if (const auto lost = std::ranges::find_if(own.unseen, std::identity{});
              lost != own.unseen.end())
-      omitted_.insert(understudy::detail::readable_name(*of.type)
-                      + ": serialize leaves out the field at byte "
-                      + std::to_string(lost - own.unseen.begin())
-                      + ", so its value gets lost. Pass it to the archive, with added_in if the "
-                        "type is released, or mark it with not_stored. For a class that you cannot "
-                        "edit, specialize omits_fields");
+      omitted_.insert(
+          formatted("{}: serialize leaves out the field at byte {}, so its value gets lost. Pass "
+                    "it to the archive, with added_in if the type is released, or mark it with "
+                    "not_stored. For a class that you cannot edit, specialize omits_fields",
+                    understudy::detail::readable_name(*of.type), lost - own.unseen.begin()));
     for (std::size_t i = 0; i < own.names.size(); ++i)
       if (!own.covered.contains(i) && of.declared.places[i].size > 0)
-        omitted_.insert(understudy::detail::readable_name(*of.type)
-                        + ": serialize leaves out the field `" + own.names[i]
-                        + "`, so its value gets lost. Pass it to the archive, or mark it with "
-                          "not_stored");
+        omitted_.insert(formatted("{}: serialize leaves out the field `{}`, so its value gets "
+                                  "lost. Pass it to the archive, or mark it with not_stored",
+                                  understudy::detail::readable_name(*of.type), own.names[i]));
   }
 
   /// The types of libraries have no name, because that can differ between their releases.

@@ -8,6 +8,7 @@
 /// them, so each struct of the application in the value counts, unless the cluster's record shows
 /// that a struct of its name has gained no field in those versions.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/recorded_layout.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
@@ -81,10 +82,10 @@ public:
     const std::lock_guard lock{mutex_};
     for (const auto& [index, type] : in.found)
       if (const auto found = read_.find(index); found != read_.end() && !is_whole(found->second))
-        throw malformed{"this program has read a " + understudy::detail::readable_name(*type)
-                        + " without the fields of version "
-                        + std::to_string(found->second.skipped.first)
-                        + ", which writing it would erase: update this program"};
+        throw malformed{formatted("this program has read a {} without the fields of version {}, "
+                                  "which writing it would erase: update this program",
+                                  understudy::detail::readable_name(*type),
+                                  found->second.skipped.first)};
   }
 
 private:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 
 #include <cstddef>
@@ -37,17 +38,16 @@ UNDERSTUDY_SEAM expected<request_parts> split_listed(std::span<const std::byte> 
   if (!parts)
     return fail_publicly(errc::undecodable, std::string{what} + ": has no tag");
   if (parts->version > version)
-    return fail_publicly(
-        errc::version_not_in_use,
-        "the " + std::string{what} + " sets fields of version " + std::to_string(parts->version)
-            + " of the state machine, but its receiver uses version " + std::to_string(version));
+    return fail_publicly(errc::version_not_in_use,
+                         formatted("the {} sets fields of version {} of the state machine, but its "
+                                   "receiver uses version {}",
+                                   what, parts->version, version));
   if (parts->tag < count)
     return *parts;
   using understudy::detail::cause;
   return std::unexpected{understudy::detail::caused_by(
       what == "query" ? cause::unknown_query : cause::none, errc::undecodable,
-      std::string{what} + ": tag " + std::to_string(parts->tag) + ", and this version knows "
-          + std::to_string(count))};
+      formatted("{}: tag {}, and this version knows {}", what, parts->tag, count))};
 }
 
 UNDERSTUDY_SEAM expected<void> read_fields(const request_parts& parts, std::string_view what,
@@ -55,9 +55,9 @@ UNDERSTUDY_SEAM expected<void> read_fields(const request_parts& parts, std::stri
   std::uint32_t newest = 1;
   auto read = decode_value_in(parts.version, parts.body, what, to, &newest, parts.protocol);
   if (demands_version && newest < parts.version)
-    return fail_publicly(errc::version_not_in_use,
-                         "the " + std::string{what} + " sets fields of version "
-                             + std::to_string(parts.version) + ", which this build lacks");
+    return fail_publicly(
+        errc::version_not_in_use,
+        formatted("the {} sets fields of version {}, which this build lacks", what, parts.version));
   if (!read)
     return std::unexpected{understudy::detail::published(std::move(read.error()))};
   return {};

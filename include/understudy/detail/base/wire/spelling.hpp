@@ -7,6 +7,8 @@
 /// The compiler spells the arguments of a function template in that function's name. The arguments
 /// here are the values of an enum, or the addresses of the fields of a static object.
 
+#include <understudy/detail/base/core/text/enum_text.hpp>
+
 #include <array>
 #include <concepts>
 #include <cstddef>
@@ -61,11 +63,7 @@ consteval const char* spelled_values() {
     return spelled_values<Enum, End / 2>();
 }
 
-/// Returns true if the qualified name of `T` begins with `prefix`.
-template <class T> consteval bool has_name(const char* prefix) {
-  const std::string_view name{__PRETTY_FUNCTION__};
-  return name.substr(name.find("T = ") + 4).starts_with(prefix);
-}
+using understudy::detail::has_name;
 
 template <class T> consteval bool is_standard_type() {
   return has_name<T>("std::");

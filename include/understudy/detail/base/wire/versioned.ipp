@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
@@ -83,7 +84,7 @@ public:
   void finish() const {
     for (const auto& [version, layer] : archives_)
       if (layer.left() != 0)
-        throw malformed{"extra bytes after the fields of version " + std::to_string(version)};
+        throw malformed{formatted("extra bytes after the fields of version {}", version)};
   }
 
 private:
@@ -108,7 +109,7 @@ UNDERSTUDY_SEAM skipped_layers read_with_layers(std::span<const std::byte> data,
   if (layers_bytes > 0
       && (!decode_into(data.last(layers_bytes), "layers", all) || all.empty()
           || all.begin()->first < 2))
-    throw malformed{"extra bytes at the end: " + std::to_string(layers_bytes)};
+    throw malformed{formatted("extra bytes at the end: {}", layers_bytes)};
   layer_reader added{all};
   input_archive first{data};
   first.select({.used = 1}, &added);

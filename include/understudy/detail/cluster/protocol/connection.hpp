@@ -18,6 +18,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/security/side.hpp>
 #include <understudy/detail/cluster/protocol/connection_options.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
@@ -225,9 +226,10 @@ private:
     if (!may_send(introduction_.theirs().role, what.kind))
       return give_up({errc::not_trusted, "the peer's role does not allow " + describe(what)}, out);
     if (version_of(what.kind) > version())
-      return give_up({errc::undecodable, "the peer sent " + describe(what) + ", which version "
-                                             + std::to_string(version()) + " does not have"},
-                     out);
+      return give_up(
+          {errc::undecodable, formatted("the peer sent {}, which version {} does not have",
+                                        describe(what), version())},
+          out);
     if (what.body.size() < reader_.length())
       return take_oversized(what, out);
     if (what.kind == frame_kind::peer_news)
@@ -298,7 +300,7 @@ private:
   }
 
   [[nodiscard]] static std::string describe(const frame& what) {
-    return "a message of kind " + std::to_string(static_cast<unsigned>(what.kind));
+    return formatted("a message of kind {}", static_cast<unsigned>(what.kind));
   }
 
   void introduce(const frame& what, connection_outbox& out) {

@@ -10,6 +10,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -74,7 +75,7 @@ inline constexpr std::size_t host_bytes_max = 255;
 /// reason.
 [[nodiscard]] inline expected<endpoint> parse_host_and_port(std::string_view text) {
   const auto wrong = [&](const char* why) {
-    return fail(errc::invalid_option, "'" + std::string{text} + "' is not HOST:PORT: " + why);
+    return fail(errc::invalid_option, formatted("'{}' is not HOST:PORT: {}", text, why));
   };
   const auto colon = text.rfind(':');
   if (colon == std::string_view::npos)
@@ -97,7 +98,7 @@ inline constexpr std::size_t host_bytes_max = 255;
 /// Returns a text such as `10.0.0.7:7000` or `[::1]:7000`.
 [[nodiscard]] inline std::string host_and_port(const endpoint& where) {
   const bool bare = where.host.find(':') == std::string::npos;
-  return (bare ? where.host : "[" + where.host + "]") + ":" + std::to_string(where.port);
+  return formatted("{}:{}", bare ? where.host : "[" + where.host + "]", where.port);
 }
 
 /// Returns the address in the format of the roster.

@@ -22,6 +22,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/protocol/frame_kind.hpp>
 
 #include <algorithm>
@@ -175,9 +176,9 @@ private:
     if (length_ > body_bytes_max_ && length_ <= cuttable_bytes_max && cuts_ && cuts_(kind()))
       cut_digest_ = std::make_shared<running_digest>();
     else if (length_ > body_bytes_max_)
-      return fail(errc::too_large, "the body of a frame has " + std::to_string(length_)
-                                       + " bytes, but the limit is "
-                                       + std::to_string(body_bytes_max_));
+      return fail(errc::too_large,
+                  formatted("the body of a frame has {} bytes, but the limit is {}", length_,
+                            body_bytes_max_));
     body_ = allocate_bytes(std::max<std::size_t>(kept_bytes(), 1));
     body_held_ = 0;
     return {};

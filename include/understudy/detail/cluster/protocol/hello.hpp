@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/security/nonce.hpp>
 #include <understudy/detail/cluster/protocol/connection_options.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
@@ -85,7 +86,7 @@ struct service_report {
   auto read = wire::decode<hello>(from.body.view(), "hello");
   if (read && read->role > peer_role::operator_)
     return fail(errc::undecodable,
-                "hello: unknown role " + std::to_string(static_cast<unsigned>(read->role)));
+                formatted("hello: unknown role {}", static_cast<unsigned>(read->role)));
   if (read && (!read->id || read->protocol_min > read->protocol_max))
     return fail(errc::undecodable,
                 "hello: the id is 0, or protocol_min is greater than protocol_max");
@@ -95,17 +96,17 @@ struct service_report {
 namespace detail {
 
 [[nodiscard]] inline std::string range_of(const hello& h) {
-  return std::to_string(h.protocol_min) + " to " + std::to_string(h.protocol_max);
+  return formatted("{} to {}", h.protocol_min, h.protocol_max);
 }
 
 [[nodiscard]] inline failure no_common_version(const hello& own, const hello& theirs) {
   return {errc::version_unsupported,
-          "the peer supports protocol versions " + range_of(theirs) + ", but this process "
-              + range_of(own)
-              + (theirs.protocol_max < own.protocol_min
-                     ? std::string{": first update the peer to understudy "}
-                           + release_of_oldest_protocol
-                     : ": update this process, and skip no release of understudy")};
+          formatted("the peer supports protocol versions {}, but this process {}{}",
+                    range_of(theirs), range_of(own),
+                    theirs.protocol_max < own.protocol_min
+                        ? std::string{": first update the peer to understudy "}
+                              + release_of_oldest_protocol
+                        : ": update this process, and skip no release of understudy")};
 }
 
 } // namespace detail
@@ -114,9 +115,9 @@ namespace detail {
 [[nodiscard]] inline expected<void> check_cluster(cluster_id own, cluster_id theirs) {
   if (!own || !theirs || own == theirs)
     return {};
-  return fail(errc::cluster_mismatch, "the peer belongs to cluster " + std::to_string(theirs.value)
-                                          + ", but this node to cluster "
-                                          + std::to_string(own.value));
+  return fail(errc::cluster_mismatch,
+              formatted("the peer belongs to cluster {}, but this node to cluster {}", theirs.value,
+                        own.value));
 }
 
 /// Returns the protocol version of the connection: the newest that both peers support.

@@ -31,6 +31,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/security/certificate_names.hpp>
@@ -249,8 +250,9 @@ private:
     if (!theirs)
       return std::unexpected<failure>{theirs.error()};
     if (!theirs->name.empty() && !trust_.service.empty() && theirs->name != trust_.service)
-      return fail(errc::service_mismatch, "the peer belongs to the service '" + theirs->name
-                                              + "', and this process to '" + trust_.service + "'");
+      return fail(errc::service_mismatch,
+                  formatted("the peer belongs to the service '{}', and this process to '{}'",
+                            theirs->name, trust_.service));
     if (!detail::share_a_kind(own_service(), *theirs))
       return fail(errc::service_mismatch,
                   "the peer belongs to another service, because it has none of the kinds of this "

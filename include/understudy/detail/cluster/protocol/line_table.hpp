@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/security/nonce.hpp>
 #include <understudy/detail/base/security/side.hpp>
@@ -25,6 +26,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -88,10 +90,7 @@ public:
   [[nodiscard]] line& at(line_id id) { return lines_.at(id); }
 
   [[nodiscard]] std::vector<line_id> ids() const {
-    std::vector<line_id> all;
-    for (const auto& [id, l] : lines_)
-      all.push_back(id);
-    return all;
+    return lines_ | std::views::keys | std::ranges::to<std::vector>();
   }
 
   /// Returns true if this node is connecting to a node that it has not identified.
@@ -139,8 +138,7 @@ public:
   /// Logs only the 1st, 2nd, 4th, 8th ... problem, so that a faulty peer cannot fill the log.
   void complain(switchboard_outbox& out, const std::string& what) {
     if (std::has_single_bit(++complaints_))
-      out.complaints.push_back(what + " (" + std::to_string(complaints_)
-                               + " connection problems so far)");
+      out.complaints.push_back(formatted("{} ({} connection problems so far)", what, complaints_));
   }
 
   /// Counts and logs why a connection has failed.

@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
 #include <understudy/detail/cluster/protocol/frame_kind.hpp>
 #include <understudy/detail/cluster/protocol/message_fields.hpp>
@@ -70,7 +71,7 @@ template <class... Ms> consteval auto decoders_of(type_list<Ms...>) {
   auto read = position ? decoders[*position](from.body, version)
                        : fail(errc::undecodable, "the frame is not a message");
   if (!read)
-    read.error().detail += " (kind " + std::to_string(static_cast<unsigned>(from.kind)) + ")";
+    read.error().detail += formatted(" (kind {})", static_cast<unsigned>(from.kind));
   return read;
 }
 

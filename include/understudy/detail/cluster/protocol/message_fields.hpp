@@ -16,6 +16,7 @@
 #include <understudy/detail/base/core/log/entry_run.hpp>
 #include <understudy/detail/base/core/log/payload_pool.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/protocol_fields.hpp>
 #include <understudy/detail/base/wire/entry_content.hpp>
 #include <understudy/wire/codec.hpp>
@@ -38,7 +39,7 @@ template <class Archive, class E> void closed(Archive& archive, E& value, E last
   archive(value);
   if constexpr (Archive::is_loading::value)
     if (value > last)
-      throw wire::malformed{"unknown enum value " + std::to_string(static_cast<unsigned>(value))};
+      throw wire::malformed{formatted("unknown enum value {}", static_cast<unsigned>(value))};
 }
 
 template <class Archive> void known_error(Archive&, errc& code) {
@@ -62,8 +63,8 @@ template <class Archive, class T> void whole_result(Archive& archive, expected<T
 template <class Archive> void known_standing(Archive&, const member& who) {
   if constexpr (Archive::is_loading::value)
     if (who.status > standing::evicted)
-      throw wire::malformed{"unknown member status "
-                            + std::to_string(static_cast<unsigned>(who.status))};
+      throw wire::malformed{
+          formatted("unknown member status {}", static_cast<unsigned>(who.status))};
 }
 
 template <class Archive> void known_standings(Archive& archive, const configuration& c) {

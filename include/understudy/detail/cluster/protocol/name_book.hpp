@@ -75,7 +75,7 @@ public:
     if (!hosts)
       return std::nullopt;
     const auto stays = [&](const endpoint& place) {
-      return std::ranges::find(*hosts, place.host) != hosts->end() || is_connected(place);
+      return std::ranges::contains(*hosts, place.host) || is_connected(place);
     };
     auto now_there = known.places;
     const auto others = std::ranges::stable_partition(now_there, stays);
@@ -111,7 +111,7 @@ private:
   };
 
   [[nodiscard]] static bool has(const std::vector<endpoint>& places, const endpoint& one) {
-    return std::ranges::find(places, one) != places.end();
+    return std::ranges::contains(places, one);
   }
 
   std::map<endpoint, entry> names_;

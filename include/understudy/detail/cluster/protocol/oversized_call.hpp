@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
 #include <understudy/detail/cluster/protocol/frame_kind.hpp>
 #include <understudy/wire/codec.hpp>
@@ -49,8 +50,7 @@ namespace understudy::protocol::detail {
 /// has no single call.
 [[nodiscard]] inline expected<answers> refusal_of(const frame& what, std::size_t size,
                                                   const char* limit, std::size_t value) {
-  const auto excess
-      = " has " + std::to_string(size) + " bytes, but " + limit + " is " + std::to_string(value);
+  const auto excess = formatted(" has {} bytes, but {} is {}", size, limit, value);
   const auto id = only_call_in(what);
   if (!id)
     return fail(errc::too_large, "the body of a frame" + excess);

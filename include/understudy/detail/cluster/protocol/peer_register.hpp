@@ -31,6 +31,7 @@
 #include <understudy/core/messages.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/protocol/start_report.hpp>
 #include <understudy/wire/codec.hpp>
@@ -48,17 +49,17 @@ namespace understudy::protocol {
 
 /// The error of a process that has an identity which another process uses.
 [[nodiscard]] inline failure copied_directory_of(member_id who) {
-  return {errc::directory_copied, "another process uses or has used the identity of node "
-                                      + std::to_string(who.value)
-                                      + " with a copy of its directory. The next start in this "
-                                        "directory enters under a new id"};
+  return {errc::directory_copied,
+          formatted("another process uses or has used the identity of node {} with a copy of its "
+                    "directory. The next start in this directory enters under a new id",
+                    who.value)};
 }
 
 /// The error of a process that lacks what its earlier starts have confirmed.
 [[nodiscard]] inline failure outdated_directory_of(member_id who) {
-  return {errc::directory_outdated,
-          "the directory of node " + std::to_string(who.value)
-              + " is an old copy: it lacks votes or entries that the node has confirmed"};
+  return {errc::directory_outdated, formatted("the directory of node {} is an old copy: it lacks "
+                                              "votes or entries that the node has confirmed",
+                                              who.value)};
 }
 
 /// The records of one node. Not thread-safe: part of a switchboard.

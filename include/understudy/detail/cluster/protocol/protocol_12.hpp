@@ -10,6 +10,7 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/detail/base/core/errors/old_texts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/protocol/hello.hpp>
 #include <understudy/detail/cluster/protocol/message_fields.hpp>
 #include <understudy/wire/codec.hpp>
@@ -158,9 +159,7 @@ inline void pack(survey_reply& m) {
   if (r.keeps_after.value > 0)
     first.push_back({{}, std::string{keeps_tag} + std::to_string(r.keeps_after.value)});
   if (r.state.index.value > 0)
-    first.push_back({{},
-                     std::string{state_tag} + std::to_string(r.state.index.value) + ' '
-                         + std::to_string(r.state.sum)});
+    first.push_back({{}, formatted("{}{} {}", state_tag, r.state.index.value, r.state.sum)});
   r.decisions.insert(r.decisions.begin(), first.begin(), first.end());
   m.report = std::make_shared<const member_report>(std::move(r));
 }

@@ -3,6 +3,7 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/cluster/replica/change_history.hpp>
 #include <understudy/detail/cluster/replica/waiting_queries.hpp>
@@ -46,8 +47,9 @@ public:
     if (waiting_.size() >= waiting_max)
       return out.tell(replica_answer{
           query.id,
-          fail_publicly(errc::overloaded, "this node already serves " + std::to_string(waiting_max)
-                                              + " watchers: use another node"),
+          fail_publicly(
+              errc::overloaded,
+              formatted("this node already serves {} watchers: use another node", waiting_max)),
           applied});
     query.until = now + wait;
     waiting_.add(std::move(query), out);

@@ -4,6 +4,7 @@
 #include <understudy/core/applied_command.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/wire/codec.hpp>
 
@@ -91,11 +92,11 @@ public:
     const auto bytes_max = std::max<std::uint64_t>(asked.bytes_max, block_bytes);
     close_block();
     if (from <= lost_through_)
-      return fail_publicly(errc::history_lost,
-                           "the watcher needs the changes from index " + std::to_string(from.value)
-                               + ", but this node has them from "
-                               + std::to_string(lost_through_.next().value)
-                               + ": read the data again, and watch from the index after that read");
+      return fail_publicly(
+          errc::history_lost,
+          formatted("the watcher needs the changes from index {}, but this node has them from {}: "
+                    "read the data again, and watch from the index after that read",
+                    from.value, lost_through_.next().value));
     const auto first = std::ranges::lower_bound(blocks_, from, {}, &block::last);
     wire::output_archive reply;
     if (first != blocks_.end() && first->large_digest && first->changes.size() > bytes_max) {

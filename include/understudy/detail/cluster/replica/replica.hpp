@@ -16,6 +16,7 @@
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/core/tools/bytes_pool.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
@@ -422,12 +423,13 @@ private:
   }
 
   void refuse_replay(log_index before, const std::string& how, outbox& out) {
-    stop(before,
-         "this build has replayed " + how
-             + ". Start the previous build, and change a rule of apply only with a new version. If "
-               "the change is harmless, start once with --accept-replay "
-             + detail::build_digest(),
-         false, out, true);
+    stop(
+        before,
+        formatted(
+            "this build has replayed {}. Start the previous build, and change a rule of apply only "
+            "with a new version. If the change is harmless, start once with --accept-replay {}",
+            how, detail::build_digest()),
+        false, out, true);
     withhold(failed_->why, out);
   }
 
@@ -740,9 +742,10 @@ private:
   [[nodiscard]] expected<void> check_versions(const configuration& in) const {
     if (in.machine_version <= knows_)
       return detail::check_recorded_numbers(blank_->kind().structures, in);
-    return fail_publicly(errc::version_unsupported,
-                         "the cluster uses version " + std::to_string(in.machine_version)
-                             + " of the machine, and this build knows " + std::to_string(knows_));
+    return fail_publicly(
+        errc::version_unsupported,
+        formatted("the cluster uses version {} of the machine, and this build knows {}",
+                  in.machine_version, knows_));
   }
 
   /// Stops applying before an entry. Reports the outcomes of earlier entries first.
@@ -752,7 +755,7 @@ private:
     if (torn)
       state_ = trust::torn;
     failed_ = machine_failed{.index = before,
-                             .why = "before entry " + std::to_string(before.value) + ": " + why,
+                             .why = formatted("before entry {}: {}", before.value, why),
                              .torn = torn,
                              .is_wrong = is_wrong};
     out.tell(*failed_);
@@ -767,7 +770,7 @@ private:
   [[nodiscard]] failure why_stopped() const {
     return {.code = errc::machine_stopped,
             .detail = failed_->why,
-            .public_text = "before entry " + std::to_string(failed_->index.value)};
+            .public_text = formatted("before entry {}", failed_->index.value)};
   }
 
   /// Refuses everything that would show the state.

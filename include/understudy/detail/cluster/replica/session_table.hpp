@@ -22,6 +22,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_time.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/cluster/replica/reply_window.hpp>
@@ -34,6 +35,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -149,10 +151,11 @@ public:
   /// Opens the portable session `id`.
   [[nodiscard]] expected<bytes> open(session_id id, log_time stamp) {
     if (open_count() >= rules_.sessions_max)
-      return fail_publicly(errc::too_many_sessions,
-                           "the cluster has reached sessions_max ("
-                               + std::to_string(rules_.sessions_max)
-                               + "): close sessions, or raise that setting");
+      return fail_publicly(
+          errc::too_many_sessions,
+          formatted(
+              "the cluster has reached sessions_max ({}): close sessions, or raise that setting",
+              rules_.sessions_max));
     return open_anyhow(id, stamp);
   }
 
@@ -311,10 +314,7 @@ public:
   [[nodiscard]] std::uint32_t protocol() const { return protocol_; }
 
   template <class Archive> void save(Archive& archive) const {
-    std::vector<session_id> ids;
-    ids.reserve(sessions_.size());
-    for (const auto& [id, s] : sessions_)
-      ids.push_back(id);
+    auto ids = sessions_ | std::views::keys | std::ranges::to<std::vector>();
     std::sort(ids.begin(), ids.end());
     rules_.write(archive, {.protocol = protocol_});
     archive(closed_, ids);

@@ -9,6 +9,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/calls/freshness.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -93,9 +94,9 @@ public:
     if (!newest_)
       return fail_publicly(errc::timed_out,
                            "the state machine is busy, and has not made its first view");
-    return fail_publicly(errc::timed_out, "the newest view has index "
-                                              + std::to_string(newest_->date->at.index.value)
-                                              + ", and lacks entry " + std::to_string(index.value));
+    return fail_publicly(errc::timed_out,
+                         formatted("the newest view has index {}, and lacks entry {}",
+                                   newest_->date->at.index.value, index.value));
   }
 
   // -- for the node -------------------------------------------------------------------------------

@@ -13,6 +13,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
@@ -71,7 +72,7 @@ namespace understudy::detail {
     for (const auto& [b, others] : builds)
       if (drafts_conflict(a, b))
         return fail(errc::version_unsupported,
-                    ("the types of version " + std::to_string(version) + " on ")
+                    (formatted("the types of version {} on ", version))
                         .append(some)
                         .append(" differ from those on ")
                         .append(others)
@@ -143,12 +144,12 @@ namespace understudy::detail {
     return {};
   std::string rows;
   for (auto i = recorded; i < names.size(); ++i)
-    rows += (rows.empty() ? "adds_member<" : ", adds_member<") + std::to_string(version) + ", "
-            + names[i] + '>';
-  return fail(errc::version_unsupported, "version " + std::to_string(in.machine_version)
-                                             + " does not have the member `" + names[recorded]
-                                             + "`, so a rollback would undo its commands: write `"
-                                             + rows + "` in `versions`" + build_note());
+    rows += formatted("{}{}, {}>", rows.empty() ? "adds_member<" : ", adds_member<", version,
+                      names[i]);
+  return fail(errc::version_unsupported,
+              formatted("version {} does not have the member `{}`, so a rollback would undo its "
+                        "commands: write `{}` in `versions`{}",
+                        in.machine_version, names[recorded], rows, build_note()));
 }
 
 /// Returns the declaration of `drafts`, which ascend.
@@ -171,7 +172,7 @@ namespace understudy::detail {
   auto& votes = next.layout_votes;
   std::erase_if(votes, [&](const layout_vote& one) {
     return one.who == who.id ? one.is_draft()
-                             : std::ranges::count(next.members, one.who, &member::id) == 0;
+                             : !std::ranges::contains(next.members, one.who, &member::id);
   });
   for (const auto one : *drafts)
     votes.insert(std::ranges::upper_bound(votes, who.id, {}, &layout_vote::who),
@@ -188,7 +189,7 @@ namespace understudy::detail {
   if (own.types.size() > recorded_layout::bytes_max)
     return fail(errc::too_large, "the layout has more than 256 KiB");
   std::erase_if(next.layout_votes, [&](const layout_vote& one) {
-    return one.who == who || std::ranges::count(next.members, one.who, &member::id) == 0;
+    return one.who == who || !std::ranges::contains(next.members, one.who, &member::id);
   });
   if (own == next.layout)
     return next;

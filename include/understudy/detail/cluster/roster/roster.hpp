@@ -12,6 +12,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/layout_votes.hpp>
 #include <understudy/detail/cluster/roster/zone_failures.hpp>
@@ -59,13 +60,13 @@ inline constexpr std::size_t zone_name_limit = 63;
 /// Fails with `invalid_option` unless `zone` is a valid name of a zone, or empty.
 [[nodiscard]] inline expected<void> validate_zone(std::string_view zone) {
   if (zone.size() > zone_name_limit)
-    return fail(errc::invalid_option, "zone must have at most " + std::to_string(zone_name_limit)
-                                          + " bytes, and has " + std::to_string(zone.size()));
+    return fail(errc::invalid_option, formatted("zone must have at most {} bytes, and has {}",
+                                                zone_name_limit, zone.size()));
   if (const auto wrong = std::ranges::find_if(zone, [](char c) { return c <= ' ' || c > '~'; });
       wrong != zone.end())
-    return fail(errc::invalid_option, "zone must consist of visible ASCII characters, but byte "
-                                          + std::to_string(wrong - zone.begin() + 1) + " is "
-                                          + std::to_string(static_cast<unsigned char>(*wrong)));
+    return fail(errc::invalid_option,
+                formatted("zone must consist of visible ASCII characters, but byte {} is {}",
+                          wrong - zone.begin() + 1, static_cast<unsigned char>(*wrong)));
   return {};
 }
 
@@ -80,7 +81,7 @@ inline constexpr std::size_t zone_name_limit = 63;
 
 /// Returns true if `in` records that `id` has left the roster.
 [[nodiscard]] inline bool has_departed(const configuration& in, member_id id) {
-  return std::ranges::find(in.departed, id, &departure::who) != in.departed.end();
+  return std::ranges::contains(in.departed, id, &departure::who);
 }
 
 /// Returns true if `id`, which asks to enter, may have left the roster before. `since` is the index
@@ -108,8 +109,7 @@ inline constexpr std::size_t zone_name_limit = 63;
 
 /// Returns true if `id` votes in either half.
 [[nodiscard]] inline bool has_vote(const configuration& in, member_id id) {
-  return std::ranges::find(in.voters, id) != in.voters.end()
-         || std::ranges::find(in.outgoing, id) != in.outgoing.end();
+  return std::ranges::contains(in.voters, id) || std::ranges::contains(in.outgoing, id);
 }
 
 /// Returns true if `id` is a member whose build knows the protocol `version`.
@@ -147,10 +147,10 @@ namespace detail {
     return fail(errc::invalid_option, "id must not be 0");
   if (m.name.size() > member_text_limit)
     return fail(errc::invalid_option,
-                "name must have at most 255 bytes, and has " + std::to_string(m.name.size()));
+                formatted("name must have at most 255 bytes, and has {}", m.name.size()));
   if (m.address.size() > member_text_limit)
     return fail(errc::invalid_option,
-                "address must have at most 255 bytes, and has " + std::to_string(m.address.size()));
+                formatted("address must have at most 255 bytes, and has {}", m.address.size()));
   if (m.protocol_version == 0 || m.machine_version == 0)
     return fail(errc::invalid_option, "protocol_version and machine_version must not be 0");
   return validate_zone(m.zone);
@@ -164,10 +164,9 @@ namespace detail {
   if (version >= in.machine_version)
     return {};
   return fail(errc::version_unsupported,
-              "the cluster uses version " + std::to_string(in.machine_version)
-                  + " of the state machine, but " + label_of(in, who, name)
-                  + " knows it only up to version " + std::to_string(version)
-                  + ": update the node");
+              formatted("the cluster uses version {} of the state machine, but {} knows it only up "
+                        "to version {}: update the node",
+                        in.machine_version, label_of(in, who, name), version));
 }
 
 /// Returns an error if the release of `who` cannot read the entries that the cluster uses.
@@ -175,10 +174,9 @@ namespace detail {
   if (who.protocol_version >= in.protocol_version)
     return {};
   return fail(errc::version_unsupported,
-              "the cluster uses version " + std::to_string(in.protocol_version)
-                  + " of the protocol, but " + label_of(in, who.id, who.name)
-                  + " knows it only up to version " + std::to_string(who.protocol_version)
-                  + ": update the node");
+              formatted("the cluster uses version {} of the protocol, but {} knows it only up to "
+                        "version {}: update the node",
+                        in.protocol_version, label_of(in, who.id, who.name), who.protocol_version));
 }
 
 [[nodiscard]] inline expected<configuration> changed(configuration next, const enter_member& what,
@@ -201,7 +199,7 @@ namespace detail {
     return std::unexpected{good.error()};
   if (next.members.size() >= members_limit)
     return fail(errc::overloaded,
-                "the roster is full with " + std::to_string(next.members.size()) + " members");
+                formatted("the roster is full with {} members", next.members.size()));
   next.members.push_back(newcomer);
   auto& entered = next.members.back();
   entered.status = standing::present;
@@ -355,15 +353,16 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 [[nodiscard]] inline expected<configuration> changed(configuration next,
                                                      const use_machine_version& what, log_index) {
   if (what.version < next.machine_version)
-    return fail(errc::invalid_option, "the cluster uses version "
-                                          + std::to_string(next.machine_version)
-                                          + " of the state machine and cannot return to version "
-                                          + std::to_string(what.version));
+    return fail(
+        errc::invalid_option,
+        formatted(
+            "the cluster uses version {} of the state machine and cannot return to version {}",
+            next.machine_version, what.version));
   if (const auto* who = first_without(next, what.version))
-    return fail(errc::version_unsupported,
-                label_of(next, who->id) + " knows the state machine only up to version "
-                    + std::to_string(who->machine_version) + ", not " + std::to_string(what.version)
-                    + ": update the node first");
+    return fail(
+        errc::version_unsupported,
+        formatted("{} knows the state machine only up to version {}, not {}: update the node first",
+                  label_of(next, who->id), who->machine_version, what.version));
   if (what.version == next.machine_version)
     return next;
   if (auto good = check_drafts(next, what.version); !good)
@@ -379,21 +378,21 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
 [[nodiscard]] inline expected<configuration> changed(configuration next,
                                                      const use_protocol_version& what, log_index) {
   if (what.version < next.protocol_version)
-    return fail(errc::invalid_option, "the cluster uses version "
-                                          + std::to_string(next.protocol_version)
-                                          + " of the protocol and cannot return to version "
-                                          + std::to_string(what.version));
+    return fail(
+        errc::invalid_option,
+        formatted("the cluster uses version {} of the protocol and cannot return to version {}",
+                  next.protocol_version, what.version));
   for (auto& m : next.members) {
     m.protocol_version = std::max(m.protocol_version, protocol_oldest);
     if (m.protocol_version < what.version)
-      return fail(errc::version_unsupported,
-                  label_of(next, m.id) + " knows the protocol only up to version "
-                      + std::to_string(m.protocol_version) + ", not " + std::to_string(what.version)
-                      + ": update the node first");
+      return fail(
+          errc::version_unsupported,
+          formatted("{} knows the protocol only up to version {}, not {}: update the node first",
+                    label_of(next, m.id), m.protocol_version, what.version));
   }
   if (what.version > protocol_newest) // the roster may still show the leader's previous release
-    return fail(errc::version_unsupported, "the leader knows the protocol only up to version "
-                                               + std::to_string(protocol_newest));
+    return fail(errc::version_unsupported,
+                formatted("the leader knows the protocol only up to version {}", protocol_newest));
   if (next.protocol_version < structures_follow_since && what.version >= structures_follow_since) {
     next.numbers = {next.machine_version, what.numbers};
     std::erase_if(next.numbers.rows,
@@ -462,9 +461,9 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
   if (voters.empty())
     return fail(errc::invalid_option, "a cluster needs at least one voter (M8)");
   if (voters.size() > voters_limit)
-    return fail(errc::invalid_option, "a cluster has at most " + std::to_string(voters_limit)
-                                          + " voters, but " + std::to_string(voters.size())
-                                          + " were given");
+    return fail(errc::invalid_option,
+                formatted("a cluster has at most {} voters, but {} were given", voters_limit,
+                          voters.size()));
   auto next = base;
   next.outgoing = std::move(next.voters);
   next.voters.clear();
@@ -518,23 +517,22 @@ inline void remember_departure(configuration& next, member_id id, log_index at) 
       found.push_back(label_of(in, gone.who)
                       + " is in the roster, but is also recorded as departed");
   if (in.departed.size() > departed_limit)
-    found.push_back("more than " + std::to_string(departed_limit) + " departures are recorded");
+    found.push_back(formatted("more than {} departures are recorded", departed_limit));
   if (in.members.size() > members_limit)
-    found.push_back("the roster has more than " + std::to_string(members_limit) + " members");
+    found.push_back(formatted("the roster has more than {} members", members_limit));
   if (const auto* who = first_without(in, in.machine_version))
-    found.push_back(label_of(in, who->id) + " does not know version "
-                    + std::to_string(in.machine_version)
-                    + " of the state machine, which is in use");
+    found.push_back(formatted("{} does not know version {} of the state machine, which is in use",
+                              label_of(in, who->id), in.machine_version));
   if (in.machine_version == 0)
     found.push_back("machine_version must not be 0");
   if (in.voters.empty())
     found.push_back("the configuration has no voters");
   for (const auto* half : {&in.voters, &in.outgoing}) {
     if (half->size() > voters_limit)
-      found.push_back("more than " + std::to_string(voters_limit) + " members vote");
+      found.push_back(formatted("more than {} members vote", voters_limit));
     for (auto id : *half) {
       if (!find(in, id))
-        found.push_back("voter " + std::to_string(id.value) + " is not in the roster");
+        found.push_back(formatted("voter {} is not in the roster", id.value));
       if (detail::times_in(*half, id) > 1)
         found.push_back("voter " + name_among(in.members, id) + " is named twice");
     }

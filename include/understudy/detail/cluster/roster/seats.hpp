@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <map>
 #include <ostream>
+#include <ranges>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -77,11 +78,7 @@ template <class Predicate>
     if (in_line(m) && counts(m.id))
       placed.emplace_back(earlier_in_zone[m.zone]++, &m);
   std::ranges::sort(placed); // the addresses ascend in join order
-  std::vector<const member*> line;
-  line.reserve(placed.size());
-  for (const auto& [place, who] : placed)
-    line.push_back(who);
-  return line;
+  return placed | std::views::values | std::ranges::to<std::vector>();
 }
 
 /// Returns all members in line by rank.

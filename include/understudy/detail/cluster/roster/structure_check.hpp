@@ -10,6 +10,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/base/core/versions/structure_numbers.hpp>
@@ -69,11 +70,11 @@ inline void count_from_one(configuration& first, const wire::detail::build_types
 [[nodiscard]] inline std::unexpected<failure> wrong_number(const numbered_structure& one,
                                                            const std::string& stored,
                                                            const std::string& note = {}) {
-  return fail(errc::version_unsupported,
-              "this build would replay the entries of " + one.name
-                  + " in another version: the cluster has used " + stored
-                  + ". Restore the numbers that the program had in its tag and in `versions`"
-                  + note);
+  return fail(
+      errc::version_unsupported,
+      formatted("this build would replay the entries of {} in another version: the cluster has "
+                "used {}. Restore the numbers that the program had in its tag and in `versions`{}",
+                one.name, stored, note));
 }
 
 /// Takes a configuration of any protocol, and checks it from protocol 12 on.
@@ -83,8 +84,9 @@ inline void count_from_one(configuration& first, const wire::detail::build_types
     return {};
   const auto adopted = [&] {
     return fail(errc::version_unsupported,
-                "the cluster uses version " + std::to_string(in.machine_version)
-                    + " of a combined machine, but this build has only one of its structures");
+                formatted("the cluster uses version {} of a combined machine, but this build has "
+                          "only one of its structures",
+                          in.machine_version));
   };
   if (own.is_sole && in.machine_version > std::max<std::uint32_t>(in.numbers.through, 1))
     return adopted();
@@ -99,11 +101,9 @@ inline void count_from_one(configuration& first, const wire::detail::build_types
     if (own.is_sole)
       return adopted();
     const bool is_adopted = stored[0].member == 0;
-    std::string text
-        = "version " + std::to_string((is_adopted ? stored.back() : stored[0]).version);
+    std::string text = formatted("version {}", (is_adopted ? stored.back() : stored[0]).version);
     for (auto row = stored.begin() + 1; row != stored.end() && !is_adopted; ++row)
-      text += ", and " + std::to_string(row->version) + " from version "
-              + std::to_string(row->cluster) + " of the service on";
+      text += formatted(", and {} from version {} of the service on", row->version, row->cluster);
     return wrong_number(one, text);
   }
   return {};
@@ -123,7 +123,7 @@ inline void count_from_one(configuration& first, const wire::detail::build_types
     const auto found = std::ranges::find(counts, recorded[one.position]);
     const auto version = static_cast<std::uint32_t>(found - counts.begin()) + 1;
     if (found != counts.end() && version != one.rows.back().version)
-      return wrong_number(one, "version " + std::to_string(version), build_note());
+      return wrong_number(one, formatted("version {}", version), build_note());
   }
   return {};
 }

@@ -8,6 +8,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/spread.hpp>
@@ -15,6 +16,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <ranges>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -24,15 +26,11 @@ namespace understudy {
 
 namespace detail {
 
-[[nodiscard]] inline bool is_among(const std::vector<member_id>& in, member_id id) {
-  return std::ranges::find(in, id) != in.end();
-}
-
 /// Returns the voters that are in line.
 [[nodiscard]] inline std::vector<member_id> sitting(const configuration& in) {
   std::vector<member_id> result;
   for (const auto& m : in.members)
-    if (in_line(m) && is_among(in.voters, m.id))
+    if (in_line(m) && std::ranges::contains(in.voters, m.id))
       result.push_back(m.id);
   return result;
 }
@@ -41,7 +39,7 @@ namespace detail {
 [[nodiscard]] inline std::vector<member_id> stopping_voters(const configuration& in) {
   std::vector<member_id> result;
   for (const auto& m : in.members)
-    if (m.stopping && keeps_place(m) && is_among(in.voters, m.id))
+    if (m.stopping && keeps_place(m) && std::ranges::contains(in.voters, m.id))
       result.push_back(m.id);
   return result;
 }
@@ -93,11 +91,7 @@ template <class Predicate>
   const auto has_share = [&](const member* m) { return taken.in(m->zone) >= share.in(m->zone); };
   if (!std::ranges::all_of(line, has_share))
     std::erase_if(line, has_share);
-  std::vector<member_id> result;
-  result.reserve(line.size());
-  for (const auto* m : line)
-    result.push_back(m->id);
-  return result;
+  return line | std::views::transform(&member::id) | std::ranges::to<std::vector>();
 }
 
 } // namespace detail
@@ -120,7 +114,7 @@ template <class Predicate>
 [[nodiscard]] std::vector<member_id> claimants(const configuration& in, Predicate passed_over) {
   if (open_seats(in) == 0)
     return {};
-  const auto votes = [&](member_id id) { return detail::is_among(in.voters, id); };
+  const auto votes = [&](member_id id) { return std::ranges::contains(in.voters, id); };
   const auto counts = [&](member_id id) { return votes(id) || !passed_over(id); };
   return detail::unseated(line_of(in.members, counts), detail::seats_in_line(in), votes);
 }
@@ -209,7 +203,7 @@ template <class PassedOver, class Ready>
 /// Returns a human-readable reason why `id` does not vote, as far as the configuration shows it;
 /// empty for a voter.
 [[nodiscard]] inline std::string why_not_voter(const configuration& in, member_id id) {
-  if (detail::is_among(in.voters, id))
+  if (std::ranges::contains(in.voters, id))
     return {};
   const auto* who = find(in, id);
   if (!who)
@@ -225,24 +219,24 @@ template <class PassedOver, class Ready>
   if (who->stopping)
     return "has announced a stop";
   const auto seating = seats(in);
-  const auto at
-      = "rank " + std::to_string(seating.rank_of(id)) + " of " + std::to_string(seating.count);
+  const auto at = formatted("rank {} of {}", seating.rank_of(id), seating.count);
   const auto limit = std::to_string(in.rules.max_voters);
   if (const auto next = spread_claimants(in); !next.empty() && next.front() == id)
-    return at + ": is next for a seat, because " + zone_label(who->zone) + " has too few voters";
-  if (detail::is_among(claimants(in), id))
+    return formatted("{}: is next for a seat, because {} has too few voters", at,
+                     zone_label(who->zone));
+  if (std::ranges::contains(claimants(in), id))
     return at + ": takes a seat once it has caught up";
   switch (seating.claim_of(id)) {
   case claim::listener:
-    return at + ": at most " + limit + " may vote";
+    return formatted("{}: at most {} may vote", at, limit);
   case claim::temporary_listener:
     return seating.claims == in.rules.max_voters
-               ? at + ": at most " + limit + " may vote, and an even group is no safer"
+               ? formatted("{}: at most {} may vote, and an even group is no safer", at, limit)
                : at + ": the count is even, so it votes once another node enters";
   case claim::voter:
     if (open_seats(in) == 0)
-      return at + ": all " + std::to_string(seating.seats) + " seats are taken";
-    return at + ": " + zone_label(who->zone) + " has its share of the seats";
+      return formatted("{}: all {} seats are taken", at, seating.seats);
+    return formatted("{}: {} has its share of the seats", at, zone_label(who->zone));
   case claim::none:
     break;
   }

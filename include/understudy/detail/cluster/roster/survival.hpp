@@ -8,6 +8,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/zone_survival.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
@@ -56,8 +57,8 @@ namespace detail {
   if (2 * outside > std::max(seating.seats, in.voters.size()))
     return "wait until a listener outside " + zone_label(zone_tally{in, in.voters}.largest())
            + " has a seat";
-  return "start more nodes outside " + zone_label(members.largest()) + ", or lower max_voters to "
-         + std::to_string(2 * outside - 1);
+  return formatted("start more nodes outside {}, or lower max_voters to {}",
+                   zone_label(members.largest()), 2 * outside - 1);
 }
 
 } // namespace detail
@@ -85,12 +86,12 @@ template <class Predicate>
   if (2 * left > in.voters.size())
     return zone_survival{true, "the loss of any zone leaves a majority"};
   const bool is_spread = survive_any_zone(in, in.voters);
-  return zone_survival{false,
-                       "the loss of "
-                           + zone_label(zone_tally{in, detail::with_a_zone(in, replying)}.largest())
-                           + " leaves " + std::to_string(left) + " of "
-                           + std::to_string(in.voters.size()) + " voters",
-                       is_spread ? "restart or replace " + silent : detail::remedy_for_spread(in)};
+  return zone_survival{
+      false,
+      formatted("the loss of {} leaves {} of {} voters",
+                zone_label(zone_tally{in, detail::with_a_zone(in, replying)}.largest()), left,
+                in.voters.size()),
+      is_spread ? "restart or replace " + silent : detail::remedy_for_spread(in)};
 }
 
 } // namespace understudy

@@ -12,6 +12,7 @@
 /// So one of the two is always intact. Both files also identify the owner of the directory.
 
 #include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/file_header.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/new_file.hpp>
@@ -73,8 +74,9 @@ namespace detail {
   }
   if (a || b)
     return a ? *a : *b;
-  return fail(errc::storage_damaged, "both copies of term and vote are unreadable: "
-                                         + a.error().detail + "; " + b.error().detail);
+  return fail(errc::storage_damaged,
+              formatted("both copies of term and vote are unreadable: {}; {}", a.error().detail,
+                        b.error().detail));
 }
 
 /// The two files, open for writing.

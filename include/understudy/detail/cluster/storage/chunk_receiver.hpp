@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/memory_draft.hpp>
 
 #include <cstdint>
@@ -51,9 +52,9 @@ private:
     drop();
     const snapshot_head head{first.key.at, first.stamp, first.members};
     if (!drafts_ && first.size > memory_bytes_max_)
-      return fail(errc::invalid_option, "core.snapshot_bytes_max is "
-                                            + std::to_string(memory_bytes_max_)
-                                            + ": raise it, or give the node a directory");
+      return fail(errc::invalid_option,
+                  formatted("core.snapshot_bytes_max is {}: raise it, or give the node a directory",
+                            memory_bytes_max_));
     draft_ = drafts_ ? drafts_(head) : std::make_unique<memory_draft>(head);
     return {};
   }

@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/ballot_pair.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
@@ -145,9 +146,10 @@ public:
   [[nodiscard]] expected<void> check_files() {
     lost_.reset();
     if (const auto name = in_ ? lost_file() : ""; !name.empty())
-      lost_ = in_->path() + '/' + name
-              + " was removed or replaced, so this node stores no more writes. Its process may "
-                "have the last copy of the data: run nodectl backup before you restart it";
+      lost_ = formatted(
+          "{}/{} was removed or replaced, so this node stores no more writes. Its process may have "
+          "the last copy of the data: run nodectl backup before you restart it",
+          in_->path(), name);
     return lost_ ? fail(errc::storage_missing, *lost_) : expected<void>{};
   }
 

@@ -34,6 +34,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 
@@ -87,7 +88,7 @@ inline constexpr std::string_view file_magic{"ustudy\r\n", 8};
 inline constexpr std::size_t header_digest_at = file_header::size_bytes - 8;
 
 [[nodiscard]] inline std::string owner_text(const file_owner& who) {
-  return "node " + std::to_string(who.node.value) + " (start " + std::to_string(who.start) + ")";
+  return formatted("node {} (start {})", who.node.value, who.start);
 }
 } // namespace detail
 
@@ -120,17 +121,17 @@ inline constexpr std::size_t header_digest_at = file_header::size_bytes - 8;
 [[nodiscard]] inline expected<file_header> header_from(const file_header::image& at, file_kind kind,
                                                        const std::string& name) {
   const auto damaged = [&](const std::string& why) {
-    return fail(errc::storage_damaged, name + ": the header " + why);
+    return fail(errc::storage_damaged, formatted("{}: the header {}", name, why));
   };
   if (std::memcmp(at.data(), detail::file_magic.data(), detail::file_magic.size()) != 0)
     return damaged("does not begin with the signature of understudy");
   if (digest_in(at) != understudy::digest_of(std::span{at}.first<detail::header_digest_at>()))
     return damaged("does not match its checksum");
   if (const auto version = get<std::uint32_t>(at.data() + 8); version != format_version)
-    return fail(errc::format_unsupported, name + ": has format " + std::to_string(version)
-                                              + ", but this release supports only format "
-                                              + std::to_string(format_version)
-                                              + "; start the release that wrote the file");
+    return fail(errc::format_unsupported,
+                formatted("{}: has format {}, but this release supports only format {}; start the "
+                          "release that wrote the file",
+                          name, version, format_version));
   if (get<std::uint32_t>(at.data() + 12) != static_cast<std::uint32_t>(kind))
     return damaged("belongs to another kind of file");
   file_header found{.kind = kind,
@@ -146,14 +147,14 @@ inline constexpr std::size_t header_digest_at = file_header::size_bytes - 8;
 [[nodiscard]] inline expected<void> check_owner(const file_owner& found, const file_owner& owner,
                                                 const std::string& name) {
   if (owner.cluster && found.cluster && found.cluster != owner.cluster)
-    return fail(errc::cluster_mismatch,
-                name + ": belongs to cluster " + std::to_string(found.cluster.value)
-                    + ", but the directory to cluster " + std::to_string(owner.cluster.value)
-                    + "; give each node its own directory");
+    return fail(errc::cluster_mismatch, formatted("{}: belongs to cluster {}, but the directory to "
+                                                  "cluster {}; give each node its own directory",
+                                                  name, found.cluster.value, owner.cluster.value));
   if (found.node != owner.node || found.start != owner.start)
-    return fail(errc::storage_foreign, name + ": belongs to " + detail::owner_text(found)
-                                           + ", but the directory to " + detail::owner_text(owner)
-                                           + "; give each node its own directory");
+    return fail(
+        errc::storage_foreign,
+        formatted("{}: belongs to {}, but the directory to {}; give each node its own directory",
+                  name, detail::owner_text(found), detail::owner_text(owner)));
   return {};
 }
 
@@ -175,9 +176,8 @@ struct headed_file {
   if (!got)
     return std::unexpected<failure>{got.error()};
   if (*got != at.size())
-    return fail(errc::storage_damaged, path + ": has " + std::to_string(*got)
-                                           + " bytes, but its header needs "
-                                           + std::to_string(at.size()));
+    return fail(errc::storage_damaged,
+                formatted("{}: has {} bytes, but its header needs {}", path, *got, at.size()));
   auto header = header_from(at, kind, path);
   if (!header)
     return std::unexpected<failure>{header.error()};

@@ -22,6 +22,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 
 #include <algorithm>
@@ -171,9 +172,11 @@ namespace detail {
   survey found;
   for (const auto& name : *names)
     if (!detail::enter(found, name))
-      return fail(errc::storage_foreign,
-                  of.path() + ": contains " + name
-                      + ", which is not a file of a node; give each node its own directory");
+      return fail(
+          errc::storage_foreign,
+          formatted(
+              "{}: contains {}, which is not a file of a node; give each node its own directory",
+              of.path(), name));
   std::ranges::sort(found.segments, {}, &segment_name::sequence);
   std::ranges::sort(found.snapshots, [](const log_position& a, const log_position& b) {
     return a.index == b.index ? a.term > b.term : a.index > b.index;

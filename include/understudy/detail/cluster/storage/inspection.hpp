@@ -7,6 +7,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/ballot_pair.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
@@ -56,7 +57,7 @@ namespace detail {
 }
 
 [[nodiscard]] inline std::string text_of(const configuration& c) {
-  std::string text = std::to_string(c.members.size()) + " members, voters";
+  std::string text = formatted("{} members, voters", c.members.size());
   for (const auto id : c.voters)
     text += ' ' + name_of(id);
   if (c.joint())
@@ -72,11 +73,11 @@ namespace detail {
       "no_op",         "command", "configuration",   "open_session",
       "close_session", "settle",  "expire_sessions", "resume_session",
       "keep_session",  "purge",   "compare_states",  "restart_sums"};
-  auto text = "entry " + std::to_string(e.index.value) + " of term " + std::to_string(e.term.value)
-              + ": " + std::string{kinds.at(e.what->index())};
+  auto text = formatted("entry {} of term {}: {}", e.index.value, e.term.value,
+                        kinds.at(e.what->index()));
   if (const auto* c = e.as<command>())
-    text += ' ' + std::to_string(c->number.value) + " of session "
-            + std::to_string(c->session.value) + ", " + std::to_string(c->body.size()) + " bytes";
+    text += formatted(" {} of session {}, {} bytes", c->number.value, c->session.value,
+                      c->body.size());
   if (const auto* c = e.as<configuration_ptr>())
     text += ", " + text_of(**c);
   return text;
@@ -84,7 +85,7 @@ namespace detail {
 
 [[nodiscard]] inline std::string text_of(const record& r) {
   if (r.kind == record_kind::truncation && r.payload.size() == truncation_image{}.size())
-    return "truncation above entry " + std::to_string(get<std::uint64_t>(r.payload.view().data()));
+    return formatted("truncation above entry {}", get<std::uint64_t>(r.payload.view().data()));
   const auto read = entry_from(r.payload);
   return read ? text_of(*read) : read.error().detail;
 }
@@ -94,9 +95,8 @@ namespace detail {
   if (!copy)
     return {.name = std::string{name}, .damage = copy.error().detail};
   return {.name = std::string{name},
-          .content = "term " + std::to_string(copy->vote.term.value)
-                     + ", vote: " + name_of(copy->vote.vote) + ", written "
-                     + std::to_string(copy->writes) + " times"};
+          .content = formatted("term {}, vote: {}, written {} times", copy->vote.term.value,
+                               name_of(copy->vote.vote), copy->writes)};
 }
 
 [[nodiscard]] inline inspected_file
@@ -105,9 +105,8 @@ inspect_mark(const expected<std::optional<synced_position>>& read) {
   if (!read)
     file.damage = read.error().detail;
   else if (const auto& mark = *read)
-    file.content = "segment " + std::to_string(mark->segment) + " up to byte "
-                   + std::to_string(mark->end.offset) + ", entry "
-                   + std::to_string(mark->last.value);
+    file.content = formatted("segment {} up to byte {}, entry {}", mark->segment, mark->end.offset,
+                             mark->last.value);
   else
     file.content = "unreadable, but no data is lost";
   return file;
@@ -122,10 +121,10 @@ inspect_mark(const expected<std::optional<synced_position>>& read) {
     file.damage = read.error().detail;
     return file;
   }
-  file.content = std::to_string(read->content->size()) + " bytes";
+  file.content = formatted("{} bytes", read->content->size());
   if (const auto& members = read->content->members.content)
-    file.content += ", configuration of entry " + std::to_string(read->content->members.index.value)
-                    + ": " + text_of(*members);
+    file.content += formatted(", configuration of entry {}: {}", read->content->members.index.value,
+                              text_of(*members));
   return file;
 }
 
@@ -152,8 +151,7 @@ inspect_mark(const expected<std::optional<synced_position>>& read) {
     if (each)
       each(file.name, **next, text_of(**next));
   }
-  file.content = std::to_string(records) + " records up to byte "
-                 + std::to_string(reader.end().offset) + " of " + std::to_string(*size);
+  file.content = formatted("{} records up to byte {} of {}", records, reader.end().offset, *size);
   if (segment->header.restarts && segment->header.begins.index.value != 0)
     file.content += ", begins after a snapshot";
   if (!reader.why().empty()) // a torn write is not damage
@@ -167,29 +165,28 @@ inspect_mark(const expected<std::optional<synced_position>>& read) {
   const auto last = found.segments.log.last();
   const auto entries = found.segments.log.take_entries();
   if (base)
-    lines.push_back("the snapshot covers all entries up to "
-                    + std::to_string(base->at.index.value));
-  lines.push_back(entries.empty() ? std::string{"the log has no later entries"}
-                                  : "entries " + std::to_string(entries.front().index.value)
-                                        + " to " + std::to_string(last.index.value)
-                                        + ", the last of term " + std::to_string(last.term.value));
+    lines.push_back(formatted("the snapshot covers all entries up to {}", base->at.index.value));
+  lines.push_back(entries.empty()
+                      ? std::string{"the log has no later entries"}
+                      : formatted("entries {} to {}, the last of term {}",
+                                  entries.front().index.value, last.index.value, last.term.value));
   placed_configuration newest = base ? base->members : placed_configuration{};
   for (const auto& e : entries)
     if (const auto* c = e.as<configuration_ptr>())
       newest = {e.index, *c};
   if (newest.content) {
-    lines.push_back("newest configuration, of entry " + std::to_string(newest.index.value) + ": "
-                    + text_of(*newest.content));
+    lines.push_back(formatted("newest configuration, of entry {}: {}", newest.index.value,
+                              text_of(*newest.content)));
     for (const auto& m : newest.content->members)
-      lines.push_back("  " + name_of(m.id) + " " + m.name + ", entered by entry "
-                      + std::to_string(m.entered.value)
-                      + (m.status == standing::leaving   ? ", leaving"
-                         : m.status == standing::evicted ? ", evicted"
-                         : m.stopping                    ? ", stopping"
-                                                         : ""));
+      lines.push_back(formatted("  {} {}, entered by entry {}{}", name_of(m.id), m.name,
+                                m.entered.value,
+                                m.status == standing::leaving   ? ", leaving"
+                                : m.status == standing::evicted ? ", evicted"
+                                : m.stopping                    ? ", stopping"
+                                                                : ""));
   }
   if (const auto torn = found.segments.unsynced.size(); torn > 0)
-    lines.push_back("the last " + std::to_string(torn) + " records may be unconfirmed");
+    lines.push_back(formatted("the last {} records may be unconfirmed", torn));
   if (!found.segments.clean)
     lines.push_back("a torn write follows the last record");
   return lines;

@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/detail/cluster/storage/record.hpp>
 #include <understudy/detail/cluster/storage/record_reader.hpp>
@@ -53,9 +54,8 @@ public:
       return append(r.payload);
     if (r.kind == record_kind::truncation)
       return truncate(r.payload);
-    return fail(errc::storage_damaged, "a record of kind "
-                                           + std::to_string(static_cast<unsigned>(r.kind))
-                                           + " does not belong in a log");
+    return fail(errc::storage_damaged, formatted("a record of kind {} does not belong in a log",
+                                                 static_cast<unsigned>(r.kind)));
   }
 
   [[nodiscard]] log_position last() const { return last_; }
@@ -73,11 +73,10 @@ private:
     if (!read)
       return fail(errc::storage_damaged, read.error().detail);
     if (read->index != last_.index.next() || read->term < last_.term)
-      return fail(errc::storage_damaged, "entry " + std::to_string(read->index.value) + " of term "
-                                             + std::to_string(read->term.value)
-                                             + " cannot follow entry "
-                                             + std::to_string(last_.index.value) + " of term "
-                                             + std::to_string(last_.term.value));
+      return fail(errc::storage_damaged,
+                  formatted("entry {} of term {} cannot follow entry {} of term {}",
+                            read->index.value, read->term.value, last_.index.value,
+                            last_.term.value));
     last_ = read->position();
     if (last_.index == base_.index)
       holds_base_ = last_ == base_;
@@ -88,26 +87,25 @@ private:
 
   expected<void> truncate(const bytes& payload) {
     if (payload.size() != truncation_image{}.size())
-      return fail(errc::storage_damaged, "a truncation has " + std::to_string(payload.size())
-                                             + " bytes instead of "
-                                             + std::to_string(truncation_image{}.size()));
+      return fail(errc::storage_damaged, formatted("a truncation has {} bytes instead of {}",
+                                                   payload.size(), truncation_image{}.size()));
     const log_position keep{{get<std::uint64_t>(payload.view().data())},
                             {get<std::uint64_t>(payload.view().data() + 8)}};
     if (keep.index >= last_.index || keep.term > last_.term)
-      return fail(errc::storage_damaged, "a truncation to entry " + std::to_string(keep.index.value)
-                                             + " of term " + std::to_string(keep.term.value)
-                                             + " cannot follow entry "
-                                             + std::to_string(last_.index.value) + " of term "
-                                             + std::to_string(last_.term.value));
+      return fail(errc::storage_damaged,
+                  formatted("a truncation to entry {} of term {} cannot follow entry {} of term {}",
+                            keep.index.value, keep.term.value, last_.index.value,
+                            last_.term.value));
     while (!entries_.empty() && entries_.back().index > keep.index)
       entries_.pop_back();
     const bool differs = entries_.empty()
                              ? keep.index == base_.index && holds_base_ && keep != base_
                              : entries_.back().position() != keep;
     if (differs)
-      return fail(errc::storage_damaged, "a truncation to entry " + std::to_string(keep.index.value)
-                                             + " names term " + std::to_string(keep.term.value)
-                                             + ", but the entry has another term");
+      return fail(
+          errc::storage_damaged,
+          formatted("a truncation to entry {} names term {}, but the entry has another term",
+                    keep.index.value, keep.term.value));
     last_ = keep;
     if (keep.index <= base_.index)
       holds_base_ = keep == base_;

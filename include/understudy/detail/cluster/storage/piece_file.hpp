@@ -7,6 +7,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/record.hpp>
 #include <understudy/detail/cluster/storage/record_reader.hpp>
@@ -69,8 +70,9 @@ public:
     if (!piece)
       return std::unexpected<failure>{piece.error()};
     if (!*piece || (*piece)->payload.size() != length)
-      return fail(errc::storage_damaged, path_ + " at byte " + std::to_string(start.offset)
-                                             + ": a piece of the image has changed on the disk");
+      return fail(errc::storage_damaged,
+                  formatted("{} at byte {}: a piece of the image has changed on the disk", path_,
+                            start.offset));
     return (*piece)->payload.part(static_cast<std::size_t>(offset - begins), length);
   }
 

@@ -4,6 +4,7 @@
 /// \file
 /// A directory of a real file system.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
@@ -77,7 +78,7 @@ template <class Call> auto patiently(Call call) {
                                 std::initializer_list<std::uint32_t> file_systems) {
   struct statfs found{};
   return ::fstatfs(file.get(), &found) == 0
-         && std::ranges::count(file_systems, static_cast<std::uint32_t>(found.f_type)) > 0;
+         && std::ranges::contains(file_systems, static_cast<std::uint32_t>(found.f_type));
 }
 #endif
 
@@ -240,7 +241,7 @@ private:
       return path_;
     std::error_code unknown;
     const auto now
-        = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file_.get()), unknown);
+        = std::filesystem::read_symlink(formatted("/proc/self/fd/{}", file_.get()), unknown);
     return unknown ? path_ : std::filesystem::path{path_}.replace_filename(now.filename()).string();
   }
 
@@ -289,8 +290,9 @@ public:
     if (!opened && errno == ENOENT)
       return fail(
           errc::storage_missing,
-          path + ": the directory does not exist; mount its volume, or create it with: mkdir -p "
-              + path);
+          formatted(
+              "{}: the directory does not exist; mount its volume, or create it with: mkdir -p {}",
+              path, path));
     if (!opened)
       return detail::system_failure("open", path, errno);
     if (how != access::look) {

@@ -9,6 +9,7 @@
 /// crash during the move is harmless, because the file `retired` stays until all files are moved.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/new_file.hpp>
@@ -26,7 +27,7 @@ namespace understudy::storage {
     return std::unexpected<failure>{found.error()};
   if (!found->retired)
     return {};
-  const auto target = "aside-" + std::to_string(found->asides) + "/";
+  const auto target = formatted("aside-{}/", found->asides);
   for (const auto& name : found->files())
     if (auto done = in.rename(name, target + name); !done)
       return done;
@@ -46,7 +47,7 @@ namespace understudy::storage {
     return std::unexpected<failure>{found.error()};
   if (found->empty())
     return {};
-  const auto target = "aside-" + std::to_string(found->asides + (found->retired ? 0 : 1));
+  const auto target = formatted("aside-{}", found->asides + (found->retired ? 0 : 1));
   if (!found->retired)
     if (auto done = in.make_subdirectory(target).and_then([&] { return in.sync(); }); !done)
       return done;

@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/stored_run.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/detail/cluster/storage/record.hpp>
 #include <understudy/detail/cluster/storage/record_reader.hpp>
@@ -126,8 +127,8 @@ private:
     }
 
     [[nodiscard]] std::unexpected<failure> damaged(std::uint64_t offset) const {
-      return fail(errc::storage_damaged, to_string(name) + " at byte " + std::to_string(offset)
-                                             + ": the log has changed on the disk");
+      return fail(errc::storage_damaged, formatted("{} at byte {}: the log has changed on the disk",
+                                                   to_string(name), offset));
     }
   };
 

@@ -10,6 +10,7 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/file_header.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/new_file.hpp>
@@ -108,9 +109,9 @@ open_segment_named(directory& in, const segment_name& name, const file_owner& ow
                        .salt = digest_of(found->header),
                        .content = std::move(found->content)};
   if (segment.header.name() != name)
-    return fail(errc::storage_damaged, in.path() + "/" + to_string(name)
-                                           + ": the header belongs to "
-                                           + to_string(segment.header.name()));
+    return fail(errc::storage_damaged,
+                formatted("{}/{}: the header belongs to {}", in.path(), to_string(name),
+                          to_string(segment.header.name())));
   return segment;
 }
 

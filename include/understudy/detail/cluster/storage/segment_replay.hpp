@@ -9,6 +9,7 @@
 /// invalid record is damage if it had been synced. The synced mark can show this, and so can a
 /// valid record that was written after a later sync (D3).
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/log_replay.hpp>
 #include <understudy/detail/cluster/storage/record_reader.hpp>
@@ -51,8 +52,8 @@ namespace detail {
                                                          const segment_name& segment,
                                                          std::uint64_t offset,
                                                          const std::string& why) {
-  return fail(errc::storage_damaged, in.path() + "/" + to_string(segment) + " at byte "
-                                         + std::to_string(offset) + ": " + why);
+  return fail(errc::storage_damaged,
+              formatted("{}/{} at byte {}: {}", in.path(), to_string(segment), offset, why));
 }
 
 /// Tracks which records of the last segment had certainly been synced.
@@ -143,8 +144,8 @@ public:
     const auto name = segment.header.name();
     if (mark && mark->segment > name.sequence)
       return damaged_at(*in_, name, 0,
-                        "this is the last segment, but segment " + std::to_string(mark->segment)
-                            + " had been synced, too");
+                        formatted("this is the last segment, but segment {} had been synced, too",
+                                  mark->segment));
     const auto size = reopen(segment);
     if (!size)
       return std::unexpected<failure>{size.error()};
@@ -177,9 +178,9 @@ private:
       if (auto done = found_.log.apply(**next); !done)
         return damaged_at(*in_, name, start.in_file.offset, done.error().detail);
       if (tracker != nullptr && !tracker->on(**next, start))
-        return damaged_at(*in_, name, start.in_file.offset,
-                          "the record's synced offset " + std::to_string((*next)->synced)
-                              + " is not the end of a record");
+        return damaged_at(
+            *in_, name, start.in_file.offset,
+            formatted("the record's synced offset {} is not the end of a record", (*next)->synced));
       found_.runs.add(segment, start.in_file, reader.end().offset, lowest_index_in(**next));
       meter_->read_up_to(reader.end().offset);
     }
@@ -219,9 +220,9 @@ private:
     const auto end = reader.end();
     const auto why = reader.why().empty() ? "synced data is missing" : reader.why();
     if (mark != nullptr && mark->end.offset > end.offset)
-      return damaged_at(*in_, segment.header.name(), end.offset,
-                        why + "; the log had been synced up to byte "
-                            + std::to_string(mark->end.offset));
+      return damaged_at(
+          *in_, segment.header.name(), end.offset,
+          formatted("{}; the log had been synced up to byte {}", why, mark->end.offset));
     if (mark != nullptr && mark->end.offset > tracker.synced().in_file.offset
         && (!tracker.advance(mark->end.offset, {end, found_.log.last()})
             || tracker.synced().in_file != mark->end))

@@ -161,10 +161,9 @@ public:
 
   /// Returns the size of all segments.
   [[nodiscard]] std::uint64_t file_bytes() const {
-    std::uint64_t all = 0;
-    for (const auto& one : segments_)
-      all += one.bytes;
-    return all;
+    return std::ranges::fold_left(
+        segments_, std::uint64_t{0},
+        [](std::uint64_t all, const auto& one) { return all + one.bytes; });
   }
 
   /// Makes everything so far durable.

@@ -8,6 +8,7 @@
 /// they do not know, but never look into `aside-N/`, so they still start in this directory.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/new_file.hpp>
@@ -27,7 +28,7 @@ inline constexpr std::string_view service_file = "aside-0/service";
   const auto names = in.list();
   if (!names)
     return std::unexpected<failure>{names.error()};
-  if (std::ranges::find(*names, std::string{service_directory} + "/") != names->end())
+  if (std::ranges::contains(*names, std::string{service_directory} + "/"))
     return {};
   return in.make_subdirectory(service_directory);
 }
@@ -56,10 +57,11 @@ inline constexpr std::string_view service_file = "aside-0/service";
     return std::unexpected<failure>{found.error()};
   if (found->empty() || *found == service)
     return {};
-  return fail(errc::service_mismatch,
-              in.path() + ": belongs to the service '" + *found + "', but this node to '" + service
-                  + "'; use another directory, or declare the old name of a renamed state machine "
-                    "as service_name");
+  return fail(
+      errc::service_mismatch,
+      formatted("{}: belongs to the service '{}', but this node to '{}'; use another directory, or "
+                "declare the old name of a renamed state machine as service_name",
+                in.path(), *found, service));
 }
 
 /// Marks a directory that has no mark yet. If the disk is full, the next start tries again.

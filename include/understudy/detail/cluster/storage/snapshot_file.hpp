@@ -11,6 +11,7 @@
 #include <understudy/core/bytes.hpp>
 #include <understudy/core/digest.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
 #include <understudy/detail/cluster/storage/file_header.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
@@ -77,8 +78,7 @@ public:
     if (!size)
       return std::unexpected<failure>{size.error()};
     if (size_ > *size)
-      return damaged("has " + std::to_string(*size) + " bytes, but its image needs "
-                     + std::to_string(size_));
+      return damaged(formatted("has {} bytes, but its image needs {}", *size, size_));
     record_reader reader{from, pieces_.salt(), {file_header::size_bytes, pieces_.salt()}, *size};
     while (reader.end().offset < *size) {
       const auto start = reader.end();
@@ -86,8 +86,9 @@ public:
       if (!next)
         return std::unexpected<failure>{next.error()};
       if (!*next)
-        return damaged("at byte " + std::to_string(start.offset) + ": "
-                       + (reader.why().empty() ? "zeros instead of a record" : reader.why()));
+        return damaged(
+            formatted("at byte {}: {}", start.offset,
+                      reader.why().empty() ? "zeros instead of a record" : reader.why()));
       if (auto done = add(**next, start); !done)
         return done;
       meter.read_up_to(reader.end().offset);
@@ -99,8 +100,8 @@ public:
   /// Returns the snapshot, whose image stays in `content`.
   [[nodiscard]] expected<snapshot> finish(std::unique_ptr<file> content) {
     if (pieces_.image_bytes() != size_)
-      return damaged("contains " + std::to_string(pieces_.image_bytes()) + " of the "
-                     + std::to_string(size_) + " bytes of its image");
+      return damaged(
+          formatted("contains {} of the {} bytes of its image", pieces_.image_bytes(), size_));
     if (digest_.value() != result_.digest)
       return damaged("the image does not match its checksum");
     result_.file = std::make_shared<piece_file>(std::move(content), std::move(pieces_), path_);

@@ -9,6 +9,7 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/ballot_pair.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
@@ -82,17 +83,17 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
       = [&](const std::string& why) { return fail(errc::storage_damaged, in.path() + ": " + why); };
   if (found.segments.used.empty()) {
     if (found.base.of_own_log)
-      return damaged("the log is missing; it had reached entry "
-                     + std::to_string(base.index.value));
+      return damaged(formatted("the log is missing; it had reached entry {}", base.index.value));
     return {};
   }
   const auto& begins = found.segments.used.front().begins;
   if (begins.index > base.index)
-    return damaged("the log begins after entry " + std::to_string(begins.index.value)
-                   + ", but no readable snapshot covers the entries before");
+    return damaged(formatted(
+        "the log begins after entry {}, but no readable snapshot covers the entries before",
+        begins.index.value));
   if (found.base.of_own_log && !found.segments.log.holds_base())
-    return damaged("the log does not contain entry " + std::to_string(base.index.value)
-                   + ", at which its snapshot was taken");
+    return damaged(formatted("the log does not contain entry {}, at which its snapshot was taken",
+                             base.index.value));
   return {};
 }
 
@@ -159,10 +160,9 @@ newest_snapshot(directory& in, const survey& files, const file_owner& owner, loa
     return std::unexpected<failure>{synced.error()};
   const auto& mark = *synced;
   if (mark && files->segments.empty())
-    return fail(errc::storage_damaged, in.path()
-                                           + ": the log is missing; it had been synced up to "
-                                             "entry "
-                                           + std::to_string(mark->last.value));
+    return fail(errc::storage_damaged,
+                formatted("{}: the log is missing; it had been synced up to entry {}", in.path(),
+                          mark->last.value));
   auto segments = replay_segments(in, files->segments, owner, at, mark, meter, layout.runs());
   if (!segments)
     return std::unexpected<failure>{segments.error()};

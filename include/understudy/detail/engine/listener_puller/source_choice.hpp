@@ -177,7 +177,7 @@ private:
   static constexpr std::size_t gone_max = 1'024;
 
   [[nodiscard]] bool is_gone(member_id id) const {
-    return std::ranges::find(gone_, id, &ended::id) != gone_.end();
+    return std::ranges::contains(gone_, id, &ended::id);
   }
 
   template <class Sources>

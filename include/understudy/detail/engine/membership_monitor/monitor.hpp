@@ -9,6 +9,7 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/admin_handler.hpp>
@@ -118,10 +119,10 @@ public:
   void on(member_id from, enter_request& what, instant now, outbox& out) {
     signs_.saw(from, now);
     if (what.newcomer.id != from) {
-      out.tell(node_event{.what = node_event::kind::protocol_violation,
-                          .who = from,
-                          .detail = "asked for admission under another id: "
-                                    + std::to_string(what.newcomer.id.value)});
+      out.tell(node_event{
+          .what = node_event::kind::protocol_violation,
+          .who = from,
+          .detail = formatted("asked for admission under another id: {}", what.newcomer.id.value)});
       return;
     }
     if (is_member() && options_->relays)

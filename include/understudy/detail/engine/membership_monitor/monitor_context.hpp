@@ -9,6 +9,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/journal.hpp>
 #include <understudy/detail/engine/membership_monitor/signs.hpp>
@@ -76,7 +77,7 @@ struct monitor_context {
 
 /// Returns a duration as a text such as `250 ms`.
 [[nodiscard]] inline std::string in_ms(interval time) {
-  return std::to_string(time / std::chrono::milliseconds{1}) + " ms";
+  return formatted("{} ms", time / std::chrono::milliseconds{1});
 }
 
 namespace detail {

@@ -3,6 +3,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/options/monitor_options.hpp>
 #include <understudy/roster/settings.hpp>
@@ -20,8 +21,7 @@ namespace understudy {
   std::vector<std::string> found;
   const auto positive_time = [&](std::string_view name, interval value) {
     if (value <= interval{0})
-      found.push_back(std::string{name} + " must be positive, and is "
-                      + std::to_string(value.count()) + " ns");
+      found.push_back(formatted("{} must be positive, and is {} ns", name, value.count()));
   };
   if (auto good = detail::acceptable_member(o.self); !good)
     found.push_back("self: " + good.error().detail);
@@ -32,15 +32,14 @@ namespace understudy {
   if (!o.found && o.expect != 1 && !o.returning && o.contacts.empty())
     found.push_back("contacts must name a seed, unless found is set");
   if (o.contacts.size() > contacts_limit)
-    found.push_back("contacts must name at most " + std::to_string(contacts_limit)
-                    + " seeds, but names " + std::to_string(o.contacts.size()));
+    found.push_back(formatted("contacts must name at most {} seeds, but names {}", contacts_limit,
+                              o.contacts.size()));
   if (o.found && o.cluster)
     found.push_back("found and cluster are both set: use found only for a new cluster");
   if (o.found && o.expect > 0)
     found.push_back("found and expect are both set: use only one of them");
   if (o.expect > contacts_limit)
-    found.push_back("expect must be at most " + std::to_string(contacts_limit) + ", and is "
-                    + std::to_string(o.expect));
+    found.push_back(formatted("expect must be at most {}, and is {}", contacts_limit, o.expect));
   if (o.expect > 0 && o.self.name.empty())
     found.push_back("expect needs a name, which must differ between the nodes");
   positive_time("retry", o.retry);
@@ -53,13 +52,12 @@ namespace understudy {
   positive_time("order_patience", o.order_patience);
   positive_time("leave_limit", o.leave_limit);
   if (o.presence_every >= o.rules.evict_after())
-    found.push_back("presence_every (" + std::to_string(o.presence_every.count())
-                    + " ns) must be less than rules.evict_after_ms ("
-                    + std::to_string(o.rules.evict_after_ms) + " ms)");
+    found.push_back(
+        formatted("presence_every ({} ns) must be less than rules.evict_after_ms ({} ms)",
+                  o.presence_every.count(), o.rules.evict_after_ms));
   if (o.retry_max < o.retry)
-    found.push_back("retry_max (" + std::to_string(o.retry_max.count())
-                    + " ns) must not be less than retry (" + std::to_string(o.retry.count())
-                    + " ns)");
+    found.push_back(formatted("retry_max ({} ns) must not be less than retry ({} ns)",
+                              o.retry_max.count(), o.retry.count()));
   if (o.entering_max == 0)
     found.push_back("entering_max must be positive, and is 0");
   return found;

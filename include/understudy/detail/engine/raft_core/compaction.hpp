@@ -13,6 +13,7 @@
 /// only its reserve (storage/snapshot_space.hpp).
 
 #include <understudy/core/notices.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/raft_core/core_state.hpp>
 #include <understudy/detail/engine/raft_core/hot_path.hpp>
 #include <understudy/detail/engine/raft_core/purging.hpp>
@@ -310,9 +311,9 @@ private:
             && std::ranges::all_of(state.newest().content->members, &member::durable)))
       return;
     warn(errc::none,
-         "the snapshot has " + std::to_string(state.image->size())
-             + " bytes, and a node that keeps it in memory takes at most " + std::to_string(limit)
-             + ": raise core.snapshot_bytes_max",
+         formatted("the snapshot has {} bytes, and a node that keeps it in memory takes at most "
+                   "{}: raise core.snapshot_bytes_max",
+                   state.image->size(), limit),
          state, out);
   }
 

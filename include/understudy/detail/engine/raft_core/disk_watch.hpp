@@ -8,6 +8,7 @@
 
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/sync_time.hpp>
 #include <understudy/detail/engine/raft_core/durability.hpp>
 
@@ -34,8 +35,8 @@ public:
     const auto next = delay_ == interval{0} ? delay_ : time < slow_sync ? slow_time_ : time;
     if (const auto before = std::exchange(slow_time_, next); before == interval{0})
       out.tell(node_event{.what = node_event::kind::storage_slow,
-                          .detail = "the disk is slow or hangs: a sync has taken "
-                                    + std::to_string(time / std::chrono::milliseconds{1}) + " ms"});
+                          .detail = formatted("the disk is slow or hangs: a sync has taken {} ms",
+                                              time / std::chrono::milliseconds{1})});
     else if (next == interval{0})
       out.tell(node_event{.what = node_event::kind::storage_fast});
   }

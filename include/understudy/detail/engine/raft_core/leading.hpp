@@ -168,7 +168,7 @@ public:
     const auto& in_force = *state.newest().content;
     auto line = report(state, now); // a marked voter would hand the leadership back
     std::erase_if(line, [sitting = detail::sitting(in_force), &in_force](const peer_progress& p) {
-      return !detail::is_among(sitting, p.id) || !can_lead_soon(in_force, p);
+      return !std::ranges::contains(sitting, p.id) || !can_lead_soon(in_force, p);
     });
     if (const auto to = any_successor(in_force, line))
       on(transfer_leadership{to}, state, now);
@@ -180,7 +180,7 @@ public:
   void on(member_id from, const append_reply& m, core_state& state, instant now) {
     if (m.term != state.term())
       return;
-    const bool claims = detail::is_among(tracked_.claimants, from);
+    const bool claims = std::ranges::contains(tracked_.claimants, from);
     const bool before = claims && is_ready(from, state, now);
     replication_.on(from, m, state, now);
     calendar_.on_clock(from, calendar_time{m.calendar}, reads_.proven_at(m.read_round), now);
@@ -492,7 +492,8 @@ private:
         return out.tell(
             change_taken{what.id, fail_publicly(errc::busy, "the evicted voter replies")});
       }
-      if (detail::is_among(tracked_.asking, what.successor) && is_ready(what.successor, state, now))
+      if (std::ranges::contains(tracked_.asking, what.successor)
+          && is_ready(what.successor, state, now))
         take_step(joint_for(what.seat_change(*newest.content), state, now));
       return;
     }

@@ -57,7 +57,7 @@ template <class Value> [[nodiscard]] auto quorum_value(const configuration& in, 
 [[nodiscard]] inline std::vector<member_id> all_voters(const configuration& in) {
   auto all = in.voters;
   for (auto id : in.outgoing)
-    if (std::ranges::find(all, id) == all.end())
+    if (!std::ranges::contains(all, id))
       all.push_back(id);
   return all;
 }

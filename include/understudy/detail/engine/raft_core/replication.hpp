@@ -22,8 +22,7 @@ public:
   void choose_peers(core_state& state, const std::vector<member_id>& claimants, instant now) {
     auto wanted = all_voters(*state.newest().content);
     wanted.insert(wanted.end(), claimants.begin(), claimants.end());
-    std::erase_if(
-        peers_, [&](const auto& p) { return std::ranges::find(wanted, p.first) == wanted.end(); });
+    std::erase_if(peers_, [&](const auto& p) { return !std::ranges::contains(wanted, p.first); });
     for (auto id : wanted) {
       if (id == state.self || find(id))
         continue;

@@ -6,6 +6,7 @@
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -133,8 +134,8 @@ private:
 
   void give_up(const failure& why, instant now, outbox& out) {
     const bool is_news = why.code != obstacle_.code;
-    obstacle_ = {why.code, "cannot take the snapshot of " + std::to_string(size_)
-                               + " bytes that it needs: " + why.detail};
+    obstacle_ = {why.code, formatted("cannot take the snapshot of {} bytes that it needs: {}",
+                                     size_, why.detail)};
     refused_ = key_.at.index;
     if (is_news)
       out.tell(node_event{.what = node_event::kind::snapshot_warning,

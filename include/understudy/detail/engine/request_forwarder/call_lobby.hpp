@@ -9,6 +9,7 @@
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/calls/http_caller.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/options/forwarder_options.hpp>
 
 #include <algorithm>
@@ -109,10 +110,10 @@ public:
     for (; !wishes_.empty(); wishes_.pop_front()) {
       auto& wish = wishes_.front();
       if (wish.count > space.most) {
-        refuse(wish,
-               public_failure(errc::too_large, "cannot reserve " + std::to_string(wish.count)
-                                                   + " calls: session_window and calls_max allow "
-                                                   + std::to_string(space.most)));
+        refuse(wish, public_failure(
+                         errc::too_large,
+                         formatted("cannot reserve {} calls: session_window and calls_max allow {}",
+                                   wish.count, space.most)));
         continue;
       }
       if (reserved_ + wish.count > space.free)

@@ -17,6 +17,7 @@
 /// A command that expires in doubt leaves a gap, which its successors cannot pass while an older
 /// command is open. So a retry also settles all gaps, and the next retry passes them together.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/request_forwarder/call_rules.hpp>
 #include <understudy/detail/engine/request_forwarder/call_table.hpp>
 #include <understudy/detail/engine/request_forwarder/counters.hpp>
@@ -527,8 +528,8 @@ private:
 
   void refuse_size(const call& c, const char* limit, std::size_t value) {
     refuse(c, errc::too_large,
-           "the request has " + std::to_string(weight_of(c.body) - detail::call_overhead_bytes)
-               + " bytes and a header, but " + limit + " is " + std::to_string(value));
+           formatted("the request has {} bytes and a header, but {} is {}",
+                     weight_of(c.body) - detail::call_overhead_bytes, limit, value));
   }
 
   /// Returns true if new commands wait while `c` is repeated.

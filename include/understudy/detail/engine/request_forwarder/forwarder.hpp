@@ -23,6 +23,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/core/refusal.hpp>
 #include <understudy/detail/base/core/calls/data_age.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 #include <understudy/detail/engine/request_forwarder/command_copies.hpp>
 #include <understudy/detail/engine/request_forwarder/command_gate.hpp>
@@ -414,15 +415,16 @@ private:
       return public_failure(errc::no_leader,
                             "this node does not know command_bytes_max of its cluster yet");
     if (c.body.size() > rules_.command_bytes_max)
-      return public_failure(errc::too_large, "the command has " + std::to_string(c.body.size())
-                                                 + " bytes, but command_bytes_max is "
-                                                 + std::to_string(rules_.command_bytes_max));
+      return public_failure(errc::too_large,
+                            formatted("the command has {} bytes, but command_bytes_max is {}",
+                                      c.body.size(), rules_.command_bytes_max));
     if (!c.session && !from.is_own())
       return public_failure(errc::session_unknown, "the command has no session: open one first");
     if (c.number - c.answered_below >= rules_.session_window)
-      return public_failure(errc::overloaded,
-                            "the session has too many open requests: session_window is "
-                                + std::to_string(rules_.session_window));
+      return public_failure(
+          errc::overloaded,
+          formatted("the session has too many open requests: session_window is {}",
+                    rules_.session_window));
     return {};
   }
 
@@ -563,10 +565,10 @@ private:
       return public_failure(errc::version_not_in_use,
                             "the command needs a newer version of its structure: "
                             "update all nodes, and run nodectl finish-update");
-    return public_failure(errc::version_not_in_use,
-                          "the command needs version " + std::to_string(since)
-                              + " of the state machine, but the cluster uses "
-                              + std::to_string(version_));
+    return public_failure(
+        errc::version_not_in_use,
+        formatted("the command needs version {} of the state machine, but the cluster uses {}",
+                  since, version_));
   }
 
   void serve(ticket id, call& c) {

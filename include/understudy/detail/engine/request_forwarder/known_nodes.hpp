@@ -60,7 +60,7 @@ public:
   void learn_places(member_id contact, std::vector<member_id> places) {
     const auto before = std::exchange(places_[contact], std::move(places));
     for (const auto place : before)
-      if (const auto now = named(); std::ranges::find(now, place) == now.end())
+      if (const auto now = named(); !std::ranges::contains(now, place))
         forget(place);
     put_in_order();
   }
@@ -104,9 +104,7 @@ public:
   [[nodiscard]] std::size_t size() const { return order_.size(); }
 
   /// Returns true if `node` is among the nodes to call.
-  [[nodiscard]] bool has(member_id node) const {
-    return std::ranges::find(order_, node) != order_.end();
-  }
+  [[nodiscard]] bool has(member_id node) const { return std::ranges::contains(order_, node); }
 
   /// Returns true if `node` is among the nodes to call, and is a member as far as is known.
   [[nodiscard]] bool counts(member_id node) const { return has(node) && is_member(who_is(node)); }
@@ -128,8 +126,7 @@ private:
   }
 
   [[nodiscard]] bool is_member(member_id who) const {
-    return members_.empty()
-           || std::ranges::find(members_, who, &member_place::id) != members_.end();
+    return members_.empty() || std::ranges::contains(members_, who, &member_place::id);
   }
 
   [[nodiscard]] static bool is_roster(const std::vector<member_place>& members) {

@@ -13,6 +13,7 @@
 /// - A write that was waiting for a leader is sent.
 
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/request_forwarder/call_tracker.hpp>
 #include <understudy/detail/engine/request_forwarder/counters.hpp>
 
@@ -90,9 +91,9 @@ private:
 
   [[nodiscard]] std::string summary() const {
     const auto text = [](std::uint64_t n) { return std::to_string(n); };
-    auto said = text(run_.taken) + (run_.taken == 1 ? " call: " : " calls: ")
-                + text(run_.applied_before) + " applied before, " + text(run_.applied_after)
-                + " applied now, " + text(run_.not_applied) + " not applied";
+    auto said = formatted("{}{}{} applied before, {} applied now, {} not applied", text(run_.taken),
+                          run_.taken == 1 ? " call: " : " calls: ", text(run_.applied_before),
+                          text(run_.applied_after), text(run_.not_applied));
     if (run_.unknown > 0)
       said += ", " + text(run_.unknown) + " unknown";
     return said;

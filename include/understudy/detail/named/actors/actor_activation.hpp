@@ -6,6 +6,7 @@
 
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/actors/blocking_pool.hpp>
 #include <understudy/detail/named/actors/kind_counts.hpp>
 #include <understudy/detail/named/actors/open_calls.hpp>
@@ -50,8 +51,9 @@ using served_kinds = std::map<std::string, served_kind, std::less<>>;
                                .has_threads = has_threads};
     if (warn)
       terms.on_lack = [warn, name = one.name](std::size_t threads) {
-        warn("the process is at its limit of threads, so the kind " + name + " has only "
-             + std::to_string(threads) + " and its blocking handlers wait: raise that limit");
+        warn(formatted("the process is at its limit of threads, so the kind {} has only {} and its "
+                       "blocking handlers wait: raise that limit",
+                       name, threads));
       };
     const std::shared_ptr<std::atomic<std::size_t>> used{counts, &counts->blocking};
     const auto names = std::make_shared<std::vector<std::string>>();

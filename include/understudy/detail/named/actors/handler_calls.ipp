@@ -5,6 +5,7 @@
 /// Connects the calls of tasks and of blocking handlers with their actor, and with the cluster.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/named_client.ipp>
 #include <understudy/detail/named/actors/open_calls.hpp>
@@ -128,11 +129,10 @@ UNDERSTUDY_SEAM expected<void> serving_state::prepare_call(const std::string& fu
                                                            bool waits) {
   if (waits ? !current.stop.stop_possible() : !is_task()) {
     const auto why
-        = waits ? "me." + function
-                      + " waits, so it needs a blocking handler: list the message in `using "
-                        "blocking = commands<...>`, or wrap the handler in structures::blocking. "
-                        "A task awaits me.async_"
-                      + function
+        = waits ? formatted("me.{} waits, so it needs a blocking handler: list the message in "
+                            "`using blocking = commands<...>`, or wrap the handler in "
+                            "structures::blocking. A task awaits me.async_{}",
+                            function, function)
                 : "me.async_" + function + " needs a handler that returns an understudy::task";
     if (effects_of(function))
       decide(mail::ending::too_large, why);

@@ -5,6 +5,7 @@
 /// Holds the data that a named actor shares with its host.
 
 #include <understudy/coordination/singleton_lease.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/handler_trace.hpp>
 #include <understudy/detail/named/host/host_driver.hpp>
 
@@ -188,7 +189,7 @@ struct host_link : understudy::detail::handler_trace {
     return std::nullopt;
   const auto why = "a handler can run again, so its named_client refuses a message without a key: "
                    "use me.request or me.send";
-  sender->warn(sender->name + " has not sent its message to " + to + ", because " + why);
+  sender->warn(formatted("{} has not sent its message to {}, because {}", sender->name, to, why));
   return failure{errc::rejected, why};
 }
 

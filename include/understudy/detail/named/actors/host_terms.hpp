@@ -5,6 +5,7 @@
 /// Checks the kinds and the options of a host, and derives its terms from them.
 
 #include <understudy/detail/base/core/errors/caller_texts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/host/host_driver.hpp>
 #include <understudy/detail/named/mailboxes/struct_checks.hpp>
 #include <understudy/named/named_host.hpp>
@@ -45,8 +46,9 @@ namespace understudy::structures::detail {
                                                 const machine_kind& machine) {
   const auto service = machine.common_from > 0 ? machine.version : given;
   if (given != 0 && given != service)
-    return fail(errc::invalid_option, "the state machine declares service_version<"
-                                          + std::to_string(service) + ">: remove the option");
+    return fail(
+        errc::invalid_option,
+        formatted("the state machine declares service_version<{}>: remove the option", service));
   to.has_one_version = service > 0;
   to.common_from = machine.common_from;
   to.check = machine.check;
@@ -54,9 +56,8 @@ namespace understudy::structures::detail {
     const auto version = kind_types{one.name, *one.types}.known;
     if (const auto text = std::to_string(version); to.has_one_version && version > service)
       return fail(errc::invalid_option,
-                  "kind " + one.name + " is newer than its service: write `"
-                      + (given == 0 ? "service_version<" + text + '>' : ".version = " + text)
-                      + '`');
+                  formatted("kind {} is newer than its service: write `{}`", one.name,
+                            given == 0 ? "service_version<" + text + '>' : ".version = " + text));
     to.version = std::max({to.version, version, service});
   }
   return {};

@@ -4,6 +4,7 @@
 /// \file
 /// Runs a `mail::host` as a singleton whose lock is its own lease, which the keeper renews.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/cluster/replica/state_checks.hpp>
 #include <understudy/detail/named/actors/actor_activation.hpp>
@@ -100,7 +101,7 @@ inline void log_attempt(const host_plan& plan, const served_kind& kind, const ma
                         const attempt_record& what) {
   const auto in_ms = [](interval time) {
     const auto micros = time / std::chrono::microseconds{1};
-    return std::to_string(micros / 1'000) + "." + std::to_string(1'000 + micros % 1'000).substr(1);
+    return formatted("{}.{:03}", micros / 1'000, micros % 1'000);
   };
   const auto outcome = attempt_outcome_names[static_cast<std::size_t>(what.outcome)];
   plan.debug("attempt", {{"name", of.of.name},
@@ -469,10 +470,9 @@ UNDERSTUDY_SEAM std::uint32_t detail::version_of_tables(const caller<mailboxes>&
 }
 
 UNDERSTUDY_SEAM std::size_t named_host::actors() const {
-  std::size_t sum = 0;
-  for (const auto& one : counts_)
-    sum += one.second->actors;
-  return sum;
+  return std::ranges::fold_left(counts_, std::size_t{0}, [](std::size_t sum, const auto& one) {
+    return sum + one.second->actors;
+  });
 }
 
 UNDERSTUDY_SEAM std::vector<metric> named_host::metrics() const {

@@ -5,6 +5,7 @@
 /// Begins the messages of a named actor, collects their effects, and reports their results.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/named/actors/serving_state.hpp>
@@ -72,8 +73,8 @@ UNDERSTUDY_SEAM void serving_state::load(const std::optional<mail::payload>& sto
   wire::output_archive all;
   value_.code().write(all, value_.get());
   if (stored->version > all.newest_field())
-    throw std::runtime_error{"its state has version " + std::to_string(stored->version)
-                             + ", which this build of the kind lacks"};
+    throw std::runtime_error{
+        formatted("its state has version {}, which this build of the kind lacks", stored->version)};
 }
 
 UNDERSTUDY_SEAM mail::payload serving_state::save() const {
@@ -304,9 +305,9 @@ UNDERSTUDY_SEAM void serving_state::take_reply(value_view reply) {
 UNDERSTUDY_SEAM void serving_state::reject_narrowed(const std::string& from,
                                                     const std::string& to) {
   const auto& type = *table_.types->messages[current.tag].type;
-  current.mistake = "the reply to " + understudy::detail::readable_name(type)
-                    + " was narrowed from " + from + " to " + to
-                    + ": give `reply` the handler's type";
+  current.mistake
+      = formatted("the reply to {} was narrowed from {} to {}: give `reply` the handler's type",
+                  understudy::detail::readable_name(type), from, to);
 }
 
 UNDERSTUDY_SEAM void serving_state::decide(mail::ending how, const std::string& reason) {

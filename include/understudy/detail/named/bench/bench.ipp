@@ -6,6 +6,7 @@
 /// time.
 
 #include <understudy/detail/base/core/errors/caller_texts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/actors/named_host.ipp>
 #include <understudy/detail/named/bench/bench_front.hpp>
@@ -226,8 +227,8 @@ private:
 
   [[nodiscard]] bool wait(call_inbox& inbox, const patience& how) override {
     if (context_.tasks.waits() == waits_max)
-      log_.stop({errc::overloaded, "over " + std::to_string(waits_max)
-                                       + " handlers wait for each other, up to " + how.target});
+      log_.stop({errc::overloaded, formatted("over {} handlers wait for each other, up to {}",
+                                             waits_max, how.target)});
     const auto has_result = [&] { return inbox.wait({}, {}); };
     context_.tasks.begin_wait(how.target);
     if (!has_result())
@@ -302,9 +303,9 @@ private:
     const auto limit = context_.options.steps_max;
     for (std::uint64_t steps = 1; log_.health() && run_once(); ++steps)
       if (steps > limit)
-        log_.stop(
-            {errc::overloaded, "the actors are still busy after " + std::to_string(limit)
-                                   + " steps without a delay: end their loop, or raise steps_max"});
+        log_.stop({errc::overloaded, formatted("the actors are still busy after {} steps without a "
+                                               "delay: end their loop, or raise steps_max",
+                                               limit)});
     while (context_.tasks.run_once()) { // after a failure, each of them still holds its actor
     }
     return log_.health();

@@ -9,6 +9,7 @@
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/settings.hpp>
 #include <understudy/detail/base/core/errors/caller_texts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/cluster/replica/unused_fields.hpp>
 
@@ -100,15 +101,15 @@ private:
 
   [[nodiscard]] expected<bytes> apply(const bytes& body) {
     if (const auto limit = settings{}.command_bytes_max; body.size() > limit)
-      return fail(errc::too_large, "the command has " + std::to_string(body.size())
-                                       + " bytes, but command_bytes_max is "
-                                       + std::to_string(limit));
+      return fail(
+          errc::too_large,
+          formatted("the command has {} bytes, but command_bytes_max is {}", body.size(), limit));
     if (auto checked = machine_->kind().check(body); !checked)
       return std::unexpected{std::move(checked.error())};
     if (const auto since = kind().since_in(body, protocol_newest); since > version_)
-      return fail(errc::version_not_in_use, "the command needs version " + std::to_string(since)
-                                                + ", but the bench uses "
-                                                + std::to_string(version_));
+      return fail(
+          errc::version_not_in_use,
+          formatted("the command needs version {}, but the bench uses {}", since, version_));
     ++at_.index;
     auto result = machine_->apply(body, at_, nullptr);
     if (!result)

@@ -4,6 +4,7 @@
 /// \file
 /// Logs the messages that are set aside, with the reasons that `mailboxes` has stored.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/host/slots.hpp>
 
 #include <cstddef>
@@ -82,8 +83,8 @@ private:
   }
 
   void warn(mail::message_number id, const mail::address& to, const std::string& reason) {
-    in_.driver.warn("message " + std::to_string(id.value) + " to " + to + " is set aside"
-                    + (reason.empty() ? "" : ", because " + reason));
+    in_.driver.warn(formatted("message {} to {} is set aside{}", id.value, to,
+                              reason.empty() ? "" : ", because " + reason));
   }
 
   host_context& in_;

@@ -4,6 +4,7 @@
 /// \file
 /// Declares the layouts of a host's kinds, and proposes a record where they have grown.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/host/host_calls.hpp>
 #include <understudy/detail/named/mailboxes/kind_types.hpp>
 
@@ -63,9 +64,10 @@ private:
         phase_ = std::max(phase_, phase::agreed);
       } else if (got && !own_.replaces
                  && std::exchange(phase_, phase::disputed) == phase::disputed) {
-        in_.remarks.add("version " + std::to_string(version_)
-                            + " of the kinds has no record, until all hosts have the same types",
-                        then + in_.terms.lease * 3 / 2);
+        in_.remarks.add(
+            formatted("version {} of the kinds has no record, until all hosts have the same types",
+                      version_),
+            then + in_.terms.lease * 3 / 2);
       }
     });
   }

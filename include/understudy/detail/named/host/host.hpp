@@ -12,6 +12,7 @@
 /// A message passes the host's parts in this order: intake, trials or claims, scheduler, results.
 
 #include <understudy/core/node_event.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/host/contact.hpp>
 #include <understudy/detail/named/host/declaration.hpp>
 #include <understudy/detail/named/host/intake.hpp>
@@ -174,10 +175,10 @@ private:
         = detail::host_fitness::verdict_on({life_.lacks_threads(), intake_.is_stalled(held_since_),
                                             intake_.lags(), is_clogged, in_.other_hosts > 0});
     if (is_clogged && (!std::exchange(clog->is_logged, true) || why))
-      in_.driver.warn("all threads of the kind " + clog->kind
-                      + " are in handlers that have exceeded their limit, so "
-                      + (why ? "all names move until one returns" : "its messages wait")
-                      + ": give their calls a timeout, or follow stop_token");
+      in_.driver.warn(
+          formatted("all threads of the kind {} are in handlers that have exceeded their limit, so "
+                    "{}: give their calls a timeout, or follow stop_token",
+                    clog->kind, why ? "all names move until one returns" : "its messages wait"));
     if (!why)
       return;
     in_.driver.on_unfit(*why);

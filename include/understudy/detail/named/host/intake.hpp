@@ -259,7 +259,7 @@ private:
   /// Nothing fences the start of a name that is always on, so it waits for the old lease.
   [[nodiscard]] bool may_start(const mail::address& name, const host_slot& home) const {
     return !home.closes
-           && (!home.is_contested || std::ranges::count(in_.terms.always_on, name) == 0);
+           && (!home.is_contested || !std::ranges::contains(in_.terms.always_on, name));
   }
 
   /// Returns null for a message that cannot run here. Logs a missing kind once.

@@ -7,6 +7,7 @@
 /// Invariants: a name has at most one actor, and that actor has at most one open message. An
 /// attempt concludes once. `trials_.all` has the names whose attempt `is_on_trial`.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/host/name_table.hpp>
 #include <understudy/detail/named/host/update.hpp>
 #include <understudy/detail/named/mailboxes/pause_table.hpp>
@@ -93,8 +94,8 @@ public:
   void defer(name_place one, const std::string& reason, instant now) {
     const auto& work = one->open_work();
     const interval pause = std::chrono::seconds{std::min<std::uint64_t>(work.deferrals + 1, 3)};
-    in_.remarks.add("a message of the kind " + std::string{mail::kind_in(one->name)}
-                        + " waits until the update is finished: " + reason,
+    in_.remarks.add(formatted("a message of the kind {} waits until the update is finished: {}",
+                              mail::kind_in(one->name), reason),
                     now + pause + std::chrono::seconds{2});
     one->actor = nullptr; // it has the changes of the attempt in its memory
     conclude(one, {{work.of, mail::ending::crashed}, {}, {.pause = pause, .is_deferral = true}},
@@ -135,8 +136,8 @@ public:
 
   void warn_of(const active_name& one, const std::string& text) {
     const auto type = in_.driver.type_of(one.open_work());
-    in_.driver.warn("message " + std::to_string(one.open_work().id.value)
-                    + (type.empty() ? "" : " (" + type + ")") + " to " + one.name + " " + text);
+    in_.driver.warn(formatted("message {}{} to {} {}", one.open_work().id.value,
+                              type.empty() ? "" : " (" + type + ")", one.name, text));
   }
 
   // -- actors -------------------------------------------------------------------------------------
@@ -202,7 +203,7 @@ public:
   void discard(name_place one, const std::string& reason, instant now,
                const mail::retry_terms& again = {}) {
     if (one->in == resting || one->in == idle)
-      in_.driver.warn(one->name + " has ended: " + reason);
+      in_.driver.warn(formatted("{} has ended: {}", one->name, reason));
     if (!one->is(with_handler) || !measure(*one, now))
       return interrupt(one, now);
     if (defer_for_doubt(one, now))
@@ -354,8 +355,9 @@ private:
     const auto limit = in_.state_bytes_max;
     const bool was_large = std::exchange(one.is_large, mail::nears_limit(state, limit));
     if (one.is_large && !was_large && state.data.size() <= limit)
-      in_.driver.warn("the state of " + one.name + " has " + std::to_string(state.data.size())
-                      + " bytes, which is near the state_bytes_max of " + std::to_string(limit));
+      in_.driver.warn(
+          formatted("the state of {} has {} bytes, which is near the state_bytes_max of {}",
+                    one.name, state.data.size(), limit));
   }
 
   /// Reads the times of the open message. Returns false if its handler has not begun.
@@ -368,10 +370,9 @@ private:
     lane.cost += (std::min(on_thread, 8 * thread_slice) - lane.cost) / 8;
     if (on_thread >= slow_handler && now >= lane.warns_at) {
       lane.warns_at = now + warning_pause;
-      warn_of(one, "has held a thread of CAF for "
-                       + std::to_string(on_thread / std::chrono::milliseconds{1})
-                       + " ms, which delays other names: mark its handler with "
-                         "structures::blocking");
+      warn_of(one, formatted("has held a thread of CAF for {} ms, which delays other names: mark "
+                             "its handler with structures::blocking",
+                             on_thread / std::chrono::milliseconds{1}));
     }
     return true;
   }

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -41,10 +42,7 @@ public:
   [[nodiscard]] instant step(instant now) {
     const auto ended = std::erase_if(shown_, [now](const auto& one) { return one.second <= now; });
     if (std::exchange(has_changed_, false) || ended > 0) {
-      std::vector<std::string> all;
-      all.reserve(shown_.size());
-      for (const auto& one : shown_)
-        all.push_back(one.first);
+      auto all = shown_ | std::views::keys | std::ranges::to<std::vector>();
       driver_.show(all);
     }
     auto next = instant::max();

@@ -131,7 +131,7 @@ public:
       return;
     returns_.submit(batch, in_.terms.lease, [this, batch](const expected<bool>& got, instant) {
       for (auto& one : all_)
-        if (got && std::ranges::count(batch.slots, one.token) > 0) {
+        if (got && std::ranges::contains(batch.slots, one.token)) {
           UNDERSTUDY_ASSERT(one.closes && one.names == 0, "a closed slot takes no name");
           one.is_returned = true;
         }

@@ -4,6 +4,7 @@
 /// \file
 /// Takes a host through an update: the messages that wait for it, the reset fields, and the switch.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/named/host/host_calls.hpp>
 #include <understudy/detail/structures/polling/call_driver.hpp>
@@ -75,9 +76,9 @@ public:
     for (auto one = marks.upper_bound(version); one != marks.end(); ++one)
       names += (names.empty() ? "`" : " or `") + one->second + '`';
     in_.remarks.add(
-        "a handler sets " + (names.empty() ? "an added field" : names)
-            + (rule == may_drop ? ", which keeps its initial value" : ", so its message waits")
-            + " until the update is finished",
+        formatted("a handler sets {}{} until the update is finished",
+                  names.empty() ? "an added field" : names,
+                  rule == may_drop ? ", which keeps its initial value" : ", so its message waits"),
         instant::max());
   }
 

@@ -4,6 +4,7 @@
 /// \file
 /// Checks the changes of a state and its entries, and reads pages of the entries.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/entry_requests.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 #include <understudy/structures/checks.hpp>
@@ -64,9 +65,10 @@ entries_after(const mail_store& in, const mail::address& name, const mail::paylo
   auto next = stored;
   next.apply(what);
   if (next.size() > std::max(entries_max, stored.size()))
-    return fail_publicly(errc::too_large, "the actor would have " + std::to_string(next.size())
-                                              + " entries, but the entries_max of its kind is "
-                                              + std::to_string(entries_max));
+    return fail_publicly(
+        errc::too_large,
+        formatted("the actor would have {} entries, but the entries_max of its kind is {}",
+                  next.size(), entries_max));
   return next;
 }
 

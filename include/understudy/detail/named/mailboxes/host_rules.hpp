@@ -10,6 +10,7 @@
 /// and a death during that trial pauses the name.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 
@@ -37,12 +38,12 @@ inline void begin_trial(mail_store& in, const mail::attempt& of) {
   if (in.format >= 2) {
     const auto host = in.slots.of(of.name).owner;
     auto open = open_trials(in, host);
-    if (std::ranges::count(open, of.turn, &mail::attempt::turn) > 0)
+    if (std::ranges::contains(open, of.turn, &mail::attempt::turn))
       return;
     // The end of a pause opens the trials again that the host has dropped.
     const auto most = in.format >= 6 ? mail::open_trials_max : mail::trials_max;
     if (open.size() >= most * (in.format == 5 ? 2 : 1))
-      refuse("the host has " + std::to_string(most) + " open trials");
+      refuse(formatted("the host has {} open trials", most));
     in.takeovers.change(host).earlier_trials = std::move(open);
   }
   in.messages.mark_suspect(of.turn);

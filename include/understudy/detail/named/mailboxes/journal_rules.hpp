@@ -4,6 +4,7 @@
 /// \file
 /// Judges the end of an attempt by the journal of its message, and lists journals for an operator.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 
@@ -19,8 +20,8 @@
 namespace understudy::structures::detail {
 
 [[nodiscard]] inline std::string label_of(const journal_step& one) {
-  return "its request " + std::to_string(one.id.value) + " to " + one.what.to
-         + (one.is_open() ? ", which can still take effect" : ", which has taken effect");
+  return formatted("its request {} to {}{}", one.id.value, one.what.to,
+                   one.is_open() ? ", which can still take effect" : ", which has taken effect");
 }
 
 /// Returns the reason why a reply or a refusal must not end its message. It first withdraws the
@@ -156,7 +157,7 @@ inline void abandon(mail_store& in, const mail::stored_message& erased, bool may
     in.end_request(erased.id,
                    in.outcome_of(public_failure(
                        may_have_begun ? errc::outcome_unknown : errc::rejected,
-                       "an operator has erased message " + std::to_string(erased.id.value))),
+                       formatted("an operator has erased message {}", erased.id.value))),
                    may_have_begun ? request_effect::lasting : request_effect::none, at);
   in.forget(erased.id);
 }

@@ -7,6 +7,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
@@ -84,12 +85,12 @@ struct kind_types {
         || initial(&found->second.types, found->second.version)
                == initial(nullptr, found->second.version))
       return {};
-    return fail(errc::version_unsupported,
-                "kind " + name
-                    + ": this build has other initial values, which would change each actor that "
-                      "has kept the old ones. Restore them, and set the new values in a handler. "
-                      "To change those actors, start each node once with --accept-types "
-                    + understudy::detail::build_digest());
+    return fail(
+        errc::version_unsupported,
+        formatted("kind {}: this build has other initial values, which would change each actor "
+                  "that has kept the old ones. Restore them, and set the new values in a handler. "
+                  "To change those actors, start each node once with --accept-types {}",
+                  name, understudy::detail::build_digest()));
   }
 
   /// Fails if a handler could set a field after the version `in_use`, whose mark has no rule.
@@ -105,13 +106,11 @@ struct kind_types {
     const auto version = std::to_string(open->first);
     return fail(
         errc::version_unsupported,
-        "kind " + name + ": `" + open->second + "` cannot be stored before version " + version
-            + " is in use. If a value that a handler sets may get lost until then, begin its "
-              "mark with `"
-            + version
-            + ", understudy::may_drop`. To let such a message wait "
-              "for the switch, begin it with `"
-            + version + ", understudy::must_wait`");
+        formatted(
+            "kind {}: `{}` cannot be stored before version {} is in use. If a value that a handler "
+            "sets may get lost until then, begin its mark with `{}, understudy::may_drop`. To let "
+            "such a message wait for the switch, begin it with `{}, understudy::must_wait`",
+            name, open->second, version, version, version));
   }
 
   /// Works like `build_types::check_new_fields`. A sender's record counts as none.
@@ -132,7 +131,7 @@ struct kind_types {
   [[nodiscard]] std::uint64_t draft_in(std::uint32_t version, const machine_kind& machine,
                                        std::uint16_t member) const {
     auto subject = digest_of(bytes{name}.view()) % UINT16_MAX;
-    if (std::ranges::count(machine.twin_members, member) > 0)
+    if (std::ranges::contains(machine.twin_members, member))
       subject = (subject + 1 + member) % UINT16_MAX;
     return understudy::detail::layout_draft::of(static_cast<std::uint16_t>(subject + 1),
                                                 types.digest_in(version));

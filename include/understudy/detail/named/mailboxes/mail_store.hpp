@@ -10,6 +10,7 @@
 #include <understudy/core/cow_map.hpp>
 #include <understudy/detail/base/containers/entry_store.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/answer_table.hpp>
 #include <understudy/detail/named/mailboxes/change_table.hpp>
 #include <understudy/detail/named/mailboxes/idempotency_table.hpp>
@@ -116,11 +117,11 @@ template <class = void> struct lazy_mail_store {
   [[nodiscard]] expected<void> check_version(std::string_view what, std::uint32_t needed) const {
     if (needed <= version || is_new())
       return {};
-    return std::unexpected{
-        caused_by(cause::needs_kinds, errc::version_not_in_use,
-                  std::string{what} + " needs version " + std::to_string(needed)
-                      + " of the kinds: update all hosts, and submit raise_version",
-                  needed)};
+    return std::unexpected{caused_by(
+        cause::needs_kinds, errc::version_not_in_use,
+        formatted("{} needs version {} of the kinds: update all hosts, and submit raise_version",
+                  what, needed),
+        needed)};
   }
 
   [[nodiscard]] static std::uint64_t size_of(const mail::address& name,
@@ -372,16 +373,16 @@ template <class = void> struct lazy_mail_store {
   }
 
   [[nodiscard]] static std::string label_of(const mail::stored_message& one) {
-    return "message " + std::to_string(one.id.value) + " to " + one.what.to;
+    return formatted("message {} to {}", one.id.value, one.what.to);
   }
 
   /// The outcome is unknown, because an operator may revive the message.
   [[nodiscard]] mail::outcome aside_outcome(const mail::stored_message& one,
                                             const std::string& why) const {
     return outcome_of({.code = errc::outcome_unknown,
-                       .detail = label_of(one) + " is set aside, because " + why,
-                       .public_text = "message " + std::to_string(one.id.value)
-                                      + " is set aside until an operator revives it"});
+                       .detail = formatted("{} is set aside, because {}", label_of(one), why),
+                       .public_text = formatted(
+                           "message {} is set aside until an operator revives it", one.id.value)});
   }
 
   void set_aside(mail::stored_message message, const std::string& why, const applied_at& at,

@@ -4,6 +4,7 @@
 /// \file
 /// Accepts the messages of `mailboxes`, and applies the results of their handlers.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/conversion_rules.hpp>
 #include <understudy/detail/named/mailboxes/entry_rules.hpp>
 #include <understudy/detail/named/mailboxes/host_requests.hpp>
@@ -79,9 +80,10 @@ namespace understudy::structures::detail {
       return fail_publicly(errc::too_large, std::move(*bad));
   } else if (const auto most = r.limits.value_or(mail::name_limits{}).timers_max;
              count > before && count > most) {
-    return fail_publicly(errc::too_large, "the actor would have " + std::to_string(count)
-                                              + " timers, but the timers_max of its kind is "
-                                              + std::to_string(most));
+    return fail_publicly(
+        errc::too_large,
+        formatted("the actor would have {} timers, but the timers_max of its kind is {}", count,
+                  most));
   }
   return {};
 }
@@ -116,12 +118,12 @@ inline expected<mail::message_number> accept_message(mail_store& in, mail::store
   if (auto good = check_letter(in, what); !good)
     return std::unexpected{std::move(good.error())};
   if (in.messages.is_full(what.to, in.limits.mailbox_max))
-    return std::unexpected{failure{.code = errc::overloaded,
-                                   .detail = "the mailbox of " + what.to
-                                             + " is full: mailbox_max is "
-                                             + std::to_string(in.limits.mailbox_max),
-                                   .public_text = "a mailbox is full",
-                                   .cause = cause::mailbox_full}};
+    return std::unexpected{
+        failure{.code = errc::overloaded,
+                .detail = formatted("the mailbox of {} is full: mailbox_max is {}", what.to,
+                                    in.limits.mailbox_max),
+                .public_text = "a mailbox is full",
+                .cause = cause::mailbox_full}};
   if (auto bad
       = check_growth("bytes", 0, in.total_bytes() + what.size(), "bytes_max", in.limits.bytes_max))
     return std::unexpected{

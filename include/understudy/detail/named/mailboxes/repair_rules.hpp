@@ -5,6 +5,7 @@
 /// Pauses, repairs and searches the names of `mailboxes` for an operator.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/detail/named/mailboxes/name_rules.hpp>
@@ -33,8 +34,8 @@ inline bool apply_pause(mail_store& in, const mail::pause_names& c, const applie
                         mail::address_bytes_max));
   if (const auto& all = in.messages.pauses().all();
       all.size() >= mail::pauses_max && !all.contains(scope))
-    refuse("there are already " + std::to_string(mail::pauses_max)
-           + " pauses: resume some, or pause a prefix");
+    refuse(
+        formatted("there are already {} pauses: resume some, or pause a prefix", mail::pauses_max));
   return in.pause(scope, in.cut_reason(c.reason), at);
 }
 
@@ -58,7 +59,7 @@ inline bool apply_resume(mail_store& in, const mail::resume_names& c, const appl
     if (host.leaves || found.items.empty() || (is_current && in.knows_pauses(id)))
       continue;
     const auto& label = in.takeovers.of(id).origin.label;
-    found.unaware.push_back((label.empty() ? "host " + std::to_string(host.token.value) : label)
+    found.unaware.push_back((label.empty() ? formatted("host {}", host.token.value) : label)
                             + (is_current ? "" : ", which may have an older release"));
   }
   for (const auto& [id, doubt] : in.takeovers.doubts())

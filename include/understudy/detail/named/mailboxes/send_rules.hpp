@@ -5,6 +5,7 @@
 /// Takes the batches of callers, and detects a repeated message by its idempotency key.
 
 #include <understudy/core/digest.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/mail_store.hpp>
 #include <understudy/detail/named/mailboxes/message_rules.hpp>
 #include <understudy/structures/checks.hpp>
@@ -35,9 +36,9 @@ struct arriving_message {
   const auto& [scope, record] = *pause;
   return std::unexpected{
       failure{.code = errc::overloaded,
-              .detail = name + " is paused"
-                        + (scope.is_prefix ? " with the prefix '" + scope.name + "'" : "")
-                        + (record.reason.empty() ? "" : ": " + record.reason),
+              .detail = formatted("{} is paused{}{}", name,
+                                  scope.is_prefix ? " with the prefix '" + scope.name + "'" : "",
+                                  record.reason.empty() ? "" : ": " + record.reason),
               .public_text = "the actor is paused"}};
 }
 
@@ -80,9 +81,10 @@ inline void answer_repetition(mail_store& in, idempotency_table& keys,
   else if (aside && aside->space == 0)
     answer(asked, in.aside_outcome(aside->message, aside->reason));
   else if (const auto oldest = keys.add_waiting(which, asked))
-    answer(*oldest, in.outcome_of(public_failure(
-                        errc::outcome_unknown, std::to_string(mail::repetitions_max)
-                                                   + " later repetitions wait for this message")));
+    answer(*oldest,
+           in.outcome_of(public_failure(
+               errc::outcome_unknown,
+               formatted("{} later repetitions wait for this message", mail::repetitions_max))));
 }
 
 /// Returns the key of an earlier message that `what` repeats, or else the key to store.
@@ -129,9 +131,10 @@ inline expected<void> accept_keyed(mail_store& in, arriving_message what, const 
   }
   const auto used = in.keys.usage();
   if (used.bytes + idempotency_table::size_of(which) > used.limits.bytes_max)
-    return fail_publicly(errc::overloaded, "the idempotency keys have reached their bytes_max of "
-                                               + std::to_string(used.limits.bytes_max)
-                                               + ": change it or keep with set_key_limits");
+    return fail_publicly(errc::overloaded,
+                         formatted("the idempotency keys have reached their bytes_max of {}: "
+                                   "change it or keep with set_key_limits",
+                                   used.limits.bytes_max));
   if (in.format >= 7 && in.keys.bytes_of_owner(which) > used.limits.bytes_max - used.bytes)
     return fail_publicly(errc::overloaded,
                          "the idempotency keys of this caller take more space than is left");
@@ -181,7 +184,7 @@ inline expected<void> accept_inner(mail_store& in, const arriving_message& what,
     return fail(errc::outcome_unknown, "the attempt of " + by.of.name + " has ended");
   const auto& sent = what.added.what;
   const journal_table::key which{journal_table::name_of(in.messages.first().at(by.of.turn).id),
-                                 std::to_string(by.count) + ' ' + sent.to};
+                                 formatted("{} {}", by.count, sent.to)};
   const auto digest = digest_of(sent.body.data.view());
   if (const auto* first = in.inner_keys.find(which); first && first->digest != digest) {
     if (const auto* step = in.journal.all().find_value(which); !step || step->counts())
@@ -192,7 +195,7 @@ inline expected<void> accept_inner(mail_store& in, const arriving_message& what,
   }
   const bool is_new = !in.inner_keys.find(which);
   if (is_new && terms && in.format >= 7 && by.count > 0
-      && !in.inner_keys.find({which.first, std::to_string(by.count - 1) + ' ' + sent.to}))
+      && !in.inner_keys.find({which.first, formatted("{} {}", by.count - 1, sent.to)}))
     return fail_publicly(errc::overloaded, "an earlier request to the actor is not accepted yet");
   if (is_new) {
     const auto good = (terms ? expected<void>{} : check_pauses(in, what)).and_then([&] {
@@ -244,8 +247,9 @@ accept_batch(mail_store& in, const mail::send& c, std::span<const std::string> k
                           at);
     }
     if (what.added.caller_name.size() > mail::caller_bytes_max)
-      return fail_publicly(errc::rejected, "the name of the caller has more than "
-                                               + std::to_string(mail::caller_bytes_max) + " bytes");
+      return fail_publicly(
+          errc::rejected,
+          formatted("the name of the caller has more than {} bytes", mail::caller_bytes_max));
     if (i < keys.size() && !keys[i].empty())
       return accept_keyed(in, std::move(what), keys[i], at);
     return accept_new(in, std::move(what), at).transform([](auto) {});

@@ -119,7 +119,7 @@ public:
       return false;
     hosts_.at(id).leaves |= c.leaves;
     for (auto& one : slots_)
-      if (one.owner == id && std::ranges::count(c.slots, one.token) > 0)
+      if (one.owner == id && std::ranges::contains(c.slots, one.token))
         one = {.suspect_through = one.suspect_through};
     place(at);
     return true;

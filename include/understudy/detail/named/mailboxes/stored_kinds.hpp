@@ -4,6 +4,7 @@
 /// \file
 /// Lets a node check its kinds against its own copy of `mailboxes`.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/base/machine/state_check.hpp>
 #include <understudy/detail/base/wire/members.hpp>
@@ -26,11 +27,12 @@ namespace understudy::structures::detail {
   };
   for (const auto& [name, one] : got.census.kinds)
     if (one.is_stored && std::ranges::none_of(kinds, is_known))
-      return fail(errc::service_mismatch,
-                  "the data belongs to a service with the kind " + name
-                      + ", and has no kind of this program. If this program replaces that "
-                        "service, start it once with --accept-types "
-                      + understudy::detail::build_digest());
+      return fail(
+          errc::service_mismatch,
+          formatted(
+              "the data belongs to a service with the kind {}, and has no kind of this program. If "
+              "this program replaces that service, start it once with --accept-types {}",
+              name, understudy::detail::build_digest()));
   return {};
 }
 

@@ -4,6 +4,7 @@
 /// \file
 /// Checks the structs of a kind against each other, and against the states in `mailboxes`.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/kind_types.hpp>
 
 #include <cstdint>
@@ -58,10 +59,10 @@ namespace understudy::structures::detail {
     return fail(errc::version_unsupported, "kind " + own.name + ": " + why);
   };
   const auto lacks_struct_before = [&](std::uint32_t version) {
-    return refusal(std::to_string(states_below(version)) + " names have the struct before version "
-                   + std::to_string(version)
-                   + ", which this build does not have. Keep it as `previous` until nodectl "
-                     "finish-update has converted them");
+    return refusal(
+        formatted("{} names have the struct before version {}, which this build does not have. "
+                  "Keep it as `previous` until nodectl finish-update has converted them",
+                  states_below(version), version));
   };
 
   const auto oldest = own.outline->in(0).struct_since;
@@ -72,10 +73,10 @@ namespace understudy::structures::detail {
   if (own.outline->struct_since < newest && newest <= own.known)
     return states_below(newest) > 0
                ? lacks_struct_before(newest)
-               : refusal("version " + std::to_string(newest)
-                         + " has replaced its struct. If you have deleted the earlier one, write "
-                           "`using previous = understudy::retired<\""
-                         + own.name + "\">;`");
+               : refusal(
+                     formatted("version {} has replaced its struct. If you have deleted the "
+                               "earlier one, write `using previous = understudy::retired<\"{}\">;`",
+                               newest, own.name));
 
   const auto record = got.recorded.find(own.name);
   if (record == got.recorded.end() || layout_table::is_provisional(record->second))
@@ -85,9 +86,9 @@ namespace understudy::structures::detail {
     return lacks_struct_before(own.since);
   // A host declares its layouts only after its structs.
   if (const auto& used = own.outline->in(version); used.previous && used.struct_since > newest)
-    return refusal("version " + std::to_string(version)
-                   + " is already in use with the previous struct: write `since = "
-                   + std::to_string(version + 1) + "` in the new one");
+    return refusal(formatted(
+        "version {} is already in use with the previous struct: write `since = {}` in the new one",
+        version, version + 1));
   return {};
 }
 

@@ -5,6 +5,7 @@
 /// Encodes the commands that a handler submits with its result.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/machine_check.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/structures/combined/carrier.hpp>
@@ -75,8 +76,7 @@ public:
                                       + " cannot be undone: submit it last, or give each member "
                                         "that it can change a freeze() that returns *this");
     else if (all_->size() == most)
-      all_
-          = fail(errc::rejected, "a handler submits at most " + std::to_string(most) + " commands");
+      all_ = fail(errc::rejected, formatted("a handler submits at most {} commands", most));
     else
       all_->push_back(std::move(*next));
     lasting_ = lasting;

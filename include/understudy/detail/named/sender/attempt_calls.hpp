@@ -12,6 +12,7 @@
 
 #include <understudy/core/request_body.hpp>
 #include <understudy/core/task.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/kind_outline.hpp>
 #include <understudy/detail/named/sender/attempt_journal.hpp>
 #include <understudy/structures/mailboxes.hpp>
@@ -94,10 +95,13 @@ public:
     if (what->to == terms_.of.name)
       return failed({errc::rejected, what->to + " would wait for itself: use me.send"});
     if (requests_ == requests_max)
-      return end_with(too_large,
-                      public_failure(errc::too_large,
-                                     "a handler makes at most " + std::to_string(requests_max)
-                                         + " requests: continue in a message to its own name"));
+      return end_with(
+          too_large,
+          public_failure(
+              errc::too_large,
+              formatted(
+                  "a handler makes at most {} requests: continue in a message to its own name",
+                  requests_max)));
     if (const auto& end = owner_.decision()) // the next attempt may not see the same error
       return failed({errc::outcome_unknown, end->reason});
     auto seen = journal_.carry();
@@ -244,7 +248,8 @@ private:
     if (code == errc::overloaded) { // a paused or busy target must not count as a no
       owner_.end_attempt({crashed, got.error().detail}, busy_pause);
     } else if (!got && !had_no_effect(code) && code != errc::declined) {
-      got = fail(code, "its request to " + to + " has an unknown outcome: " + got.error().detail);
+      got = fail(code,
+                 formatted("its request to {} has an unknown outcome: {}", to, got.error().detail));
       owner_.end_attempt({crashed, got.error().detail}, std::nullopt);
     }
     --open_;

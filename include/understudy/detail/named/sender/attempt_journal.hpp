@@ -5,6 +5,7 @@
 /// Keeps the results of an attempt's queries until a request has taken them to `mailboxes`.
 
 #include <understudy/core/digest.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/journal_requests.hpp>
 
 #include <algorithm>
@@ -36,7 +37,7 @@ public:
   [[nodiscard]] std::string key_for(const std::string& target, const bytes& query) {
     const auto digest = digest_of(query.view(), digest_of(bytes{target}.view()));
     const auto count = size_ > seen_bytes_max ? 0 : asked_[digest]++;
-    return mail::observation::mark + std::to_string(digest) + ' ' + std::to_string(count);
+    return mail::observation::mark + formatted("{} {}", digest, count);
   }
 
   /// Returns false once `mailboxes` cannot have the result of a further query.
@@ -66,9 +67,9 @@ public:
   [[nodiscard]] expected<std::vector<mail::observation>> carry() const {
     if (size_ > seen_bytes_max)
       return fail_publicly(errc::too_large,
-                           "the results of me.query before a me.request exceed "
-                               + std::to_string(seen_bytes_max)
-                               + " bytes: query less, or continue in a further message");
+                           formatted("the results of me.query before a me.request exceed {} bytes: "
+                                     "query less, or continue in a further message",
+                                     seen_bytes_max));
     return seen_;
   }
 

@@ -9,6 +9,7 @@
 /// names whose parked callers need a new read.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 #include <understudy/detail/named/sender/state_queries.hpp>
@@ -49,8 +50,8 @@ public:
         = check_range("the size of kind and name", what.to.size(), 1, mail::address_bytes_max)) {
       then(fail_publicly(errc::rejected, std::move(*bad)));
     } else if (open_.size() >= open_max) {
-      then(fail_publicly(errc::overloaded, "this process has " + std::to_string(open_max)
-                                               + " open queries of named actors"));
+      then(fail_publicly(errc::overloaded,
+                         formatted("this process has {} open queries of named actors", open_max)));
     } else {
       const auto& how = what.asked;
       unsent_[{how.consistency, how.at_least, how.age_max, what.timeout}][what.to].push_back(
@@ -186,7 +187,7 @@ private:
     auto& one = open_.at(number);
     if (!got)
       return end(number, std::unexpected{got.error()});
-    if (std::ranges::count(one.what.known, got->tag) == 0)
+    if (!std::ranges::contains(one.what.known, got->tag))
       return end(number, name_reply{got->body, got->tag, from.index, from.age});
     one.tag = got->tag;
     one.read_through = from.index;

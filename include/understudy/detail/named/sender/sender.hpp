@@ -12,6 +12,7 @@
 
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/detail/named/sender/attempt_journal.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
@@ -263,7 +264,7 @@ private:
 
   void send_batch(instant now) {
     flight sent;
-    sent.seen = std::ranges::count(flights_, seen_, &flight::seen) == 0 ? seen_ : 0;
+    sent.seen = !std::ranges::contains(flights_, seen_, &flight::seen) ? seen_ : 0;
     send batch{id_, sent.seen};
     std::vector<std::string> keys;
     std::vector<asker> askers;
@@ -389,12 +390,13 @@ private:
     if (one.is_held && !one.has_key() && one.is_request)
       return refuse_for_load(number);
     const auto& to = one.what.to;
-    end(number,
-        one.is_held || unsent_.contains(number)
-            ? fail_publicly(errc::timed_out, "the message to " + to + " was not sent" + obstacle_)
-            : fail_publicly(errc::outcome_unknown,
-                            to + " has not answered in time, but the message may still run"
-                                + obstacle_));
+    end(number, one.is_held || unsent_.contains(number)
+                    ? fail_publicly(errc::timed_out,
+                                    formatted("the message to {} was not sent{}", to, obstacle_))
+                    : fail_publicly(
+                          errc::outcome_unknown,
+                          formatted("{} has not answered in time, but the message may still run{}",
+                                    to, obstacle_)));
   }
 
   void end_awaited(const failure& why) {

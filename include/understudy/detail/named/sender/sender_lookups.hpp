@@ -5,6 +5,7 @@
 /// Asks `mailboxes` for the facts with which a sender refuses a message clearly.
 
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/pause_table.hpp>
 #include <understudy/detail/named/sender/channel.hpp>
 
@@ -56,8 +57,8 @@ private:
     if (!got || got->items.empty())
       return;
     const auto& one = got->items.front();
-    text_ = ". The largest name is " + one.name + ", with " + std::to_string(one.total())
-            + " bytes: see nodectl actors --largest";
+    text_ = formatted(". The largest name is {}, with {} bytes: see nodectl actors --largest",
+                      one.name, one.total());
   }
 
   mail::call_driver& driver_;

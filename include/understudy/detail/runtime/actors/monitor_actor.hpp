@@ -18,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -69,9 +70,8 @@ private:
 
   void serve(const survey_from_outside& wish) {
     cluster_survey begun{this->shared().board.read()};
-    std::set<member_id> members;
-    for (const auto& m : begun.own.members)
-      members.insert(m.id);
+    auto members = begun.own.members | std::views::transform(&member_status::id)
+                   | std::ranges::to<std::set>();
     const auto finish = [slot = wish.slot,
                          own = std::move(begun.own)](expected<surveyor::reports> all) {
       slot->answer(

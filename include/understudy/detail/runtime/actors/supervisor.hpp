@@ -9,6 +9,7 @@
 /// supervisor notifies the components. Within one process that happens immediately.
 
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/base/wire/polymorphic.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
@@ -131,7 +132,7 @@ private:
   }
 
   void add_subscriber(caf::actor who) {
-    if (!who || std::ranges::find(subscribers_, who) != subscribers_.end())
+    if (!who || std::ranges::contains(subscribers_, who))
       return;
     detail::report_if_remote(*this, forget_type(who),
                              [this](const detail::mistake& made) { warn_once(made); });
@@ -172,7 +173,7 @@ private:
       shared_->board.update([&](status_notes& notes) {
         notes.trouble = {.code = errc::machine_stopped,
                          .detail = what.detail,
-                         .public_text = "before entry " + std::to_string(what.index.value)};
+                         .public_text = formatted("before entry {}", what.index.value)};
       });
     if (what.what == node_event::kind::machine_resumed)
       shared_->board.update([](status_notes& notes) {
@@ -203,7 +204,7 @@ private:
     if (!by.subject.empty())
       warn_once(by);
     else if (std::has_single_bit(count))
-      complain("unexpected messages so far: " + std::to_string(count));
+      complain(formatted("unexpected messages so far: {}", count));
   }
 
   /// Many short-lived actors must not fill the log. So beyond `subjects_max`, it logs only the 1st,

@@ -10,6 +10,7 @@
 
 #include <understudy/api/caf_errors.hpp>
 #include <understudy/api/caf_version.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 
 #include <cstddef>
@@ -31,8 +32,8 @@ using mistake_log = std::function<void(mistake)>;
 [[nodiscard]] inline std::string actor_text(const any_actor& who) {
   constexpr std::size_t type_bytes_max = 120;
   const auto* const actor = who->get();
-  return "actor " + std::to_string(who->id()) + " ("
-         + readable_name(typeid(*actor)).substr(0, type_bytes_max) + ')';
+  return formatted("actor {} ({})", who->id(),
+                   readable_name(typeid(*actor)).substr(0, type_bytes_max));
 }
 
 /// Returns the text of an error of any category.

@@ -8,6 +8,7 @@
 #include <understudy/api/caf_version.hpp>
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/api/public_messages.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/runtime/api/mistakes.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
@@ -100,7 +101,8 @@ private:
     if (result)
       return proceed();
     const auto& reason = result.error().detail;
-    log_({subscriber() + " has failed, so its subscription to " + what_ + " has ended", reason});
+    log_({formatted("{} has failed, so its subscription to {} has ended", subscriber(), what_),
+          reason});
     const failure why{errc::rejected, "the subscriber has failed: " + reason};
     send_last(why);
     quit(as_caf_error(why));
@@ -118,8 +120,8 @@ private:
     if (has_timer_)
       post_to_self_at(*this, *asked_at_ + stall_time, actor_task{[this] { look_for_stall(); }});
     else if (asked_at_)
-      log_({subscriber() + " delays its subscription to " + what_,
-            "it has not handled a batch for " + std::to_string(stall_time.count()) + " s"});
+      log_({formatted("{} delays its subscription to {}", subscriber(), what_),
+            formatted("it has not handled a batch for {} s", stall_time.count())});
   }
 
   [[nodiscard]] std::string subscriber() const {

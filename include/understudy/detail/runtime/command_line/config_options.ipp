@@ -79,7 +79,7 @@ UNDERSTUDY_SEAM expected<remote_options> remote_options_from(caf::actor_system_c
                              "cluster-name", "cluster-key", "timing", "deadline",
                              "waiting-max",  "accept-types"};
     for (auto& row : all.table.rows)
-      row.group = std::ranges::count(used, row.name) > 0 ? "Client" : "";
+      row.group = std::ranges::contains(used, row.name) ? "Client" : "";
     all.summary = "Calls a cluster.";
     auto done = all.read(config, argc, argv);
     all.errors.insert(all.errors.end(), all.doubts.begin(), all.doubts.end());

@@ -5,6 +5,7 @@
 /// The options of a node and its network: their rows, their checks and their effects.
 
 #include <understudy/api/node_options.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/membership_monitor/option_checks.hpp>
 #include <understudy/detail/runtime/command_line/option_reader.hpp>
 #include <understudy/detail/runtime/transport/tcp_setup.hpp>
@@ -149,9 +150,10 @@ public:
   void check_directory() {
     std::error_code unknown;
     const auto& path = node_.directory;
-    refuse_if(!path.empty() && !std::filesystem::is_directory(path, unknown),
-              "--data: " + path
-                  + " is not a directory; mount its volume, or create it with: mkdir -p " + path);
+    refuse_if(
+        !path.empty() && !std::filesystem::is_directory(path, unknown),
+        formatted("--data: {} is not a directory; mount its volume, or create it with: mkdir -p {}",
+                  path, path));
   }
 
   template <class T> [[nodiscard]] expected<T> outcome(T& options) const {
@@ -165,8 +167,8 @@ protected:
   }
 
   void check_count(const std::string& name, std::size_t count, std::size_t most) {
-    refuse_if(count < 1 || count > most, name + " must be from 1 to " + std::to_string(most)
-                                             + ", but is " + std::to_string(count));
+    refuse_if(count < 1 || count > most,
+              formatted("{} must be from 1 to {}, but is {}", name, most, count));
   }
 
 private:

@@ -4,6 +4,7 @@
 /// \file
 /// Fills a table of options from the command line, from files and from CAF's configuration.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/command_line/option_group.hpp>
 #include <understudy/detail/runtime/command_line/toml_settings.hpp>
 #include <understudy/version.hpp>
@@ -88,7 +89,7 @@ public:
       const auto& values = *given.values;
       const auto form = std::visit([&](auto* to) { return set_variable(to, values); }, row->value);
       if (!form.empty())
-        refuse(given, given.key + " must be " + form + ", but is " + in_quotes(values[0]));
+        refuse(given, formatted("{} must be {}, but is {}", given.key, form, in_quotes(values[0])));
       else if (config_ && row->is_ours())
         caf::put(config_->content, row->key,
                  row->kind == option_kind::list   ? caf::config_value{values}
@@ -140,7 +141,8 @@ private:
   [[nodiscard]] expected<void> print_option() {
     const auto* row = table.find(printed_);
     if (!row)
-      refuse({}, "--print-option: unknown option " + in_quotes(printed_) + table.hint(printed_));
+      refuse({}, formatted("--print-option: unknown option {}{}", in_quotes(printed_),
+                           table.hint(printed_)));
     if (!errors.empty())
       return one_failure(errors);
     if (const auto found = written.find(row); found != written.end())
@@ -171,9 +173,11 @@ private:
       what.values = what.spellings;
     auto values = what.values.value_or(texts{"true"});
     if (!is_list && values.size() != 1)
-      return refuse(what, in_quotes(what.key) + " needs one value, but has "
-                              + std::to_string(values.size())
-                              + "; put quotes around a value with spaces or commas");
+      return refuse(
+          what,
+          formatted(
+              "{} needs one value, but has {}; put quotes around a value with spaces or commas",
+              in_quotes(what.key), values.size()));
     if (is_list && row.is_ours())
       values = split_lists(values);
     else if (is_list && from == source::command_line) // the parser has split a list in a file
@@ -184,10 +188,10 @@ private:
     if (is_repeated && is_list && config_)
       earlier.values->insert(earlier.values->end(), values.begin(), values.end());
     else if (is_repeated && from == source::file)
-      refuse(what, in_quotes(what.key) + " is already set at " + earlier.place);
+      refuse(what, formatted("{} is already set at {}", in_quotes(what.key), earlier.place));
     else if (row.value_name == "DIR" && earlier.values == texts{""} && from == source::file
              && earlier.from > from && !values[0].empty())
-      refuse(what, in_quotes(what.key) + " is set here, but " + earlier.key + " is empty");
+      refuse(what, formatted("{} is set here, but {} is empty", in_quotes(what.key), earlier.key));
     else if (from >= earlier.from && values != earlier.values)
       earlier = {what, from};
     if (is_repeated && from == source::command_line && !is_list && row.kind != option_kind::flag)
@@ -205,7 +209,7 @@ private:
                   const std::vector<config_setting>& preset) {
     for (const auto& one : settings_in(config))
       if (const auto* row = table.find(one.key); !row)
-        refuse(one, one.key + " is not an option" + table.hint(one.key));
+        refuse(one, formatted("{} is not an option{}", one.key, table.hint(one.key)));
       else if (row->is_ours() && !is_misread(config, *row))
         record(*row, one, std::ranges::count(preset, one) ? source::program : source::caf);
   }
@@ -234,9 +238,9 @@ private:
       given.values->front() = given.raw.substr(1, given.raw.size() - 2);
 
     if (!row)
-      refuse({}, word.starts_with('-')
-                     ? "unknown option " + in_quotes(given.key) + table.hint(name, "--")
-                     : "unexpected argument " + in_quotes(word));
+      refuse({}, word.starts_with('-') ? formatted("unknown option {}{}", in_quotes(given.key),
+                                                   table.hint(name, "--"))
+                                       : "unexpected argument " + in_quotes(word));
     else if ((!given.values && row->kind != option_kind::flag) // or a script has an unset variable
              || (word == given.key + '='
                  && std::ranges::count(texts{"DIR", "FILE", "PATH"}, row->value_name)))
@@ -309,11 +313,12 @@ private:
     pass_to_caf(one);
     if (is_in_our_group && (row.kind != option_kind::list || !config_))
       return note(doubts, one,
-                  in_quotes(one.key) + " has no effect on the node, because the file also sets "
-                      + row.key);
+                  formatted("{} has no effect on the node, because the file also sets {}",
+                            in_quotes(one.key), row.key));
     note(warnings, one,
-         in_quotes(one.key) + " sets the node's option " + row.key
-             + "; move it into the group 'understudy', or declare it as the application's option");
+         formatted("{} sets the node's option {}; move it into the group 'understudy', or declare "
+                   "it as the application's option",
+                   in_quotes(one.key), row.key));
     record(row, one, source::file);
   }
 
@@ -340,10 +345,11 @@ private:
     const bool is_ours = !group.empty() && table.find(our_prefix + name);
     const auto complaint
         = is_ours
-              ? in_quotes(name) + " has no effect in the group " + in_quotes(group)
-                    + (is_for_caf ? "; if it is for the node, move it into the group 'understudy'"
-                                  : "; move it to the top of the file")
-              : "unknown key " + in_quotes(one.key) + hint;
+              ? formatted("{} has no effect in the group {}{}", in_quotes(name), in_quotes(group),
+                          is_for_caf
+                              ? "; if it is for the node, move it into the group 'understudy'"
+                              : "; move it to the top of the file")
+              : formatted("unknown key {}{}", in_quotes(one.key), hint);
     if (!is_for_caf || !one.values || one.key.starts_with(our_prefix) || one.key == "global"
         || (is_ours && edit_distance(group, "understudy") < 4))
       return refuse(one, complaint);

@@ -4,6 +4,7 @@
 /// \file
 /// Reads the file of `--config` with toml11. Only the engine includes this header.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/options/config_parser.hpp>
 #include <understudy/detail/runtime/options/option_values.hpp>
 
@@ -92,7 +93,7 @@ using toml_value = toml::value;
 /// Returns the settings in the order of their lines. An error begins with FILE:LINE.
 [[nodiscard]] inline expected<std::vector<config_setting>> toml_settings(const std::string& text,
                                                                          const std::string& path) {
-  const auto place = [&](std::size_t line) { return path + ':' + std::to_string(line); };
+  const auto place = [&](std::size_t line) { return formatted("{}:{}", path, line); };
   // toml11 takes quadratic time, and each bracket or dot can be one more level on the stack.
   for (std::size_t line = 1, bytes = 0, dots = 0, brackets = 0; const char c : text) {
     dots += c == '.' ? 1 : 0;
@@ -111,9 +112,10 @@ using toml_value = toml::value;
     std::string_view reason = why.what();
     const auto line = toml_line(why);
     const bool has_blank = line - 1 < lines.size() && lines[line - 1].contains("\u00a0");
-    return fail(errc::invalid_option, place(line) + ": " + in_quotes(take_line(reason))
-                                          + (has_blank ? "; the line has a no-break space" : "")
-                                          + "; write TOML, with quotes around each text and time");
+    return fail(errc::invalid_option,
+                formatted("{}: {}{}; write TOML, with quotes around each text and time",
+                          place(line), in_quotes(take_line(reason)),
+                          has_blank ? "; the line has a no-break space" : ""));
   }
   std::multimap<std::size_t, config_setting> by_line;
   for (std::vector<std::pair<std::string, const toml_value*>> open{{"", &file}}; !open.empty();) {
@@ -127,8 +129,8 @@ using toml_value = toml::value;
       else if (add_toml_value(value, lines, one))
         by_line.emplace(line, std::move(one));
       else
-        return fail(errc::invalid_option,
-                    one.place + ": " + in_quotes(one.key) + " must not be a list of tables");
+        return fail(errc::invalid_option, formatted("{}: {} must not be a list of tables",
+                                                    one.place, in_quotes(one.key)));
     }
   }
   std::vector<config_setting> all;

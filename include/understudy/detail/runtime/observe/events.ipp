@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/observe/stderr_lines.hpp>
 #include <understudy/status/events.hpp>
@@ -26,8 +27,8 @@ UNDERSTUDY_SEAM std::ostream& operator<<(std::ostream& out, const node_event& e)
 
 UNDERSTUDY_SEAM void log_to_stderr(std::string_view line) {
   stderr_lines().write(std::string{line} += '\n', [](std::uint64_t count) {
-    return "understudy: dropped " + std::to_string(count)
-           + " log lines, because standard error was not being read\n";
+    return formatted(
+        "understudy: dropped {} log lines, because standard error was not being read\n", count);
   });
 }
 

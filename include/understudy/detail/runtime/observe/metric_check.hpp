@@ -5,6 +5,7 @@
 /// Validates metrics, because Prometheus discards a whole scrape that has one malformed line.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/status/metric.hpp>
 
@@ -39,8 +40,7 @@ namespace detail::metric_check {
   std::set<std::vector<std::string>> seen;
   for (const auto& sample : m.samples) {
     if (sample.labels.size() != labels.size())
-      return "needs one value for each label, but a sample has "
-             + std::to_string(sample.labels.size());
+      return formatted("needs one value for each label, but a sample has {}", sample.labels.size());
     if (std::holds_alternative<latency_histogram>(sample.value) != is_histogram)
       return "is a " + std::string{to_string(m.kind)} + ", but has a sample of another kind";
     if (!seen.insert(sample.labels).second)
@@ -64,7 +64,7 @@ namespace detail::metric_check {
     if (why.empty() && !used.insert(name).second)
       why = "needs another name, because " + name + " is already in use";
   if (!why.empty())
-    return fail(errc::invalid_option, "the metric '" + m.name + "' " + why);
+    return fail(errc::invalid_option, formatted("the metric '{}' {}", m.name, why));
   return {};
 }
 

@@ -7,6 +7,7 @@
 /// An unread pipe or a stopped terminal blocks the thread that writes to it. So lines that do not
 /// fit are dropped and counted.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 
@@ -75,7 +76,7 @@ private:
       return false;
     // Another process may have filled the pipe since the poll. Reopening the pipe allows a
     // non-blocking write without changing the mode of the shared descriptor.
-    const auto path = "/proc/self/fd/" + std::to_string(to_);
+    const auto path = formatted("/proc/self/fd/{}", to_);
     const descriptor own{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)};
     return detail::write_to_pipe(own ? own.get() : to_, line) == size;
   }

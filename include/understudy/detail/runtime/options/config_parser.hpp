@@ -8,6 +8,7 @@
 /// `<URI>`. `#` and `;` begin a comment. `[group]` and `group { }` name groups.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <optional>
 #include <vector>
@@ -43,7 +44,7 @@ private:
   config_parser(std::string text, std::string path)
       : text_{std::move(text)}, path_{std::move(path)} {}
 
-  [[nodiscard]] std::string place() const { return path_ + ':' + std::to_string(line_); }
+  [[nodiscard]] std::string place() const { return formatted("{}:{}", path_, line_); }
 
   [[noreturn]] void reject(const std::string& why, const std::string& at = {}) const {
     throw failure{errc::invalid_option, (at.empty() ? place() : at) + ": " + why};
@@ -149,8 +150,8 @@ private:
     // Each of these characters may be part of the value, or a mistake.
     for (const auto* special : {"\"", "'", "\u2018", "\u2019", "\u201c", "\u201d", "\u201e"})
       if (text.find(special) != std::string::npos)
-        reject(in_quotes(text) + " has the special character " + in_quotes(special)
-               + "; write the value between \" and \"");
+        reject(formatted("{} has the special character {}; write the value between \" and \"",
+                         in_quotes(text), in_quotes(special)));
     return text;
   }
 

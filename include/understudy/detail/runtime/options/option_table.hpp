@@ -4,6 +4,7 @@
 /// \file
 /// The options of a program with their two spellings, and their text for `--help`.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/runtime/options/option_values.hpp>
 
@@ -60,7 +61,7 @@ struct option_table {
       if (row.key.starts_with(prefix))
         names.push_back(prefix.empty() ? row.name : row.key.substr(prefix.size()));
     const auto name = nearest_name(wrong.substr(prefix.size()), names);
-    return name.empty() ? name : "; did you mean " + lead + prefix + name + '?';
+    return name.empty() ? name : formatted("; did you mean {}{}{}?", lead, prefix, name);
   }
 
   [[nodiscard]] std::string help() const {

@@ -5,6 +5,7 @@
 /// Converts between the variable of an option and text.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/options/program_option.hpp>
 
@@ -66,7 +67,7 @@ template <class T> [[nodiscard]] std::string set_variable(T* to, const texts& va
     auto word = values[0];
     for (auto& c : word)
       c = understudy::detail::ascii_lower(c);
-    *to = std::ranges::count(texts{"true", "on", "yes", "enable", "t", "y", "1"}, word) > 0;
+    *to = std::ranges::contains(texts{"true", "on", "yes", "enable", "t", "y", "1"}, word);
     if (!*to && !std::ranges::count(texts{"false", "off", "no", "disable", "f", "n", "0"}, word))
       return "true or false";
   } else if constexpr (!std::is_function_v<T>) {
@@ -83,10 +84,11 @@ template <class T> [[nodiscard]] std::string set_variable(T* to, const texts& va
     } else {
       using range = std::numeric_limits<T>;
       if (!rest.empty() || !(number >= range::lowest() && number <= range::max())
-          || (range::is_integer && number != std::floor(number)))
-        return !range::is_integer ? "a number"
-                                  : "a whole number from " + std::to_string(range::min()) + " to "
-                                        + std::to_string(range::max());
+          || (range::is_integer && number != std::floor(number))) {
+        if constexpr (range::is_integer)
+          return formatted("a whole number from {} to {}", range::min(), range::max());
+        return "a number";
+      }
       *to = static_cast<T>(number);
     }
   }

@@ -4,6 +4,7 @@
 /// \file
 /// Checks the parts of one node, and finds the part of a built-in component.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/parts/node_part.hpp>
 
 #include <algorithm>
@@ -31,8 +32,7 @@ inline constexpr std::size_t part_backlog_min = 256;
 /// Returns all errors in the parts of one node.
 [[nodiscard]] inline std::vector<std::string> complaints(const std::vector<node_part>& all) {
   if (all.size() > parts_max)
-    return {"a node can have " + std::to_string(parts_max) + " parts, and this node has "
-            + std::to_string(all.size())};
+    return {formatted("a node can have {} parts, and this node has {}", parts_max, all.size())};
   std::vector<std::string> found;
   for (const auto& one : all) {
     const auto name = '"' + one.name + '"';
@@ -43,13 +43,13 @@ inline constexpr std::size_t part_backlog_min = 256;
     if (!one.make || !one.lists)
       found.push_back(name + " is empty: make it with in_front_of, in_place_of or added");
     if (one.backlog_max < part_backlog_min)
-      found.push_back("backlog_max of " + name + " must be at least "
-                      + std::to_string(part_backlog_min) + ", and is "
-                      + std::to_string(one.backlog_max));
+      found.push_back(formatted("backlog_max of {} must be at least {}, and is {}", name,
+                                part_backlog_min, one.backlog_max));
     if (const auto* first = part_at(all, one.place);
         one.place != part_place::added && first != &one)
-      found.push_back('"' + first->name + "\" and " + name
-                      + " belong to the same component: combine them into one part");
+      found.push_back(
+          formatted("\"{}\" and {} belong to the same component: combine them into one part",
+                    first->name, name));
   }
   return found;
 }

@@ -4,6 +4,7 @@
 /// \file
 /// Runs one instance of a part: keeps its wake time, and reports its failures under its name.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/parts/part_refusals.hpp>
 #include <understudy/parts/node_part.hpp>
 #include <understudy/parts/part_port.hpp>
@@ -22,7 +23,7 @@ namespace understudy {
 class part_failed : public std::runtime_error {
 public:
   part_failed(const std::string& name, const std::string& why)
-      : std::runtime_error{"the part \"" + name + "\" failed: " + why} {}
+      : std::runtime_error{formatted("the part \"{}\" failed: {}", name, why)} {}
 };
 
 /// Owns one instance of a part. The first call creates the instance, so the part's constructor runs

@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/recovery/entry_reader.hpp>
 #include <understudy/storage/remains.hpp>
 
@@ -24,7 +25,7 @@ namespace understudy {
 /// substitute: a node can know that an index is committed while its own entry there is outdated.
 [[nodiscard]] inline expected<remains> backup_of(remains all, log_index applied) {
   if (all.last().index < applied)
-    return fail(errc::stale, "the node's log ends before entry " + std::to_string(applied.value));
+    return fail(errc::stale, formatted("the node's log ends before entry {}", applied.value));
   if (!all.stored.empty())
     applied = std::max(applied, all.stored.back().last);
   std::erase_if(all.kept.entries, [&](const entry& e) { return e.index > applied; });
@@ -36,7 +37,7 @@ namespace understudy {
 /// stopped. A command there becomes `remains::failed`. Waits for the disk. Fails with `rejected` if
 /// the snapshot includes that entry, and with `stale` if the log lacks it.
 [[nodiscard]] inline expected<remains> backup_before(remains all, log_index failed) {
-  const auto name = "entry " + std::to_string(failed.value);
+  const auto name = formatted("entry {}", failed.value);
   const auto covered = all.kept.base ? all.kept.base->at.index : log_index{};
   if (covered >= failed)
     return fail(errc::rejected,

@@ -5,6 +5,7 @@
 /// Verifies a backup by the steps of a restore, without a node and without a store.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/runtime/recovery/refounding.hpp>
 #include <understudy/detail/runtime/recovery/replay.hpp>
@@ -38,8 +39,9 @@ rebuild(const remains& data, const std::string& path, replica& into,
   if (done)
     return done;
   return fail(done.error().code,
-              path + ": this release cannot rebuild the " + state_name + ": " + done.error().detail
-                  + (data.service.empty() ? "; the file may belong to another service" : ""));
+              formatted("{}: this release cannot rebuild the {}: {}{}", path, state_name,
+                        done.error().detail,
+                        data.service.empty() ? "; the file may belong to another service" : ""));
 }
 
 } // namespace understudy

@@ -25,6 +25,7 @@
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 #include <understudy/detail/base/core/log/snapshot_draft.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
@@ -76,8 +77,8 @@ namespace detail {
 [[nodiscard]] inline std::unexpected<failure> cannot_replay(const machine_failed& what,
                                                             const remains& from) {
   const bool is_entry = !from.kept.base || from.kept.base->at.index < what.index;
-  const auto remedy = "; nodectl rescue --before " + std::to_string(what.index.value)
-                      + " makes a backup of the earlier entries";
+  const auto remedy = formatted(
+      "; nodectl rescue --before {} makes a backup of the earlier entries", what.index.value);
   return fail(errc::machine_stopped, what.why + (is_entry && !what.is_wrong ? remedy : ""));
 }
 

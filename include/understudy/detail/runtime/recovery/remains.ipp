@@ -3,6 +3,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/cluster/storage/service_mark.hpp>
@@ -71,9 +72,9 @@ namespace detail {
     if (std::filesystem::exists(where / storage::retired_name, unknown))
       return fail(
           errc::storage_damaged,
-          path + ": incomplete, because a start was interrupted while it moved the files of "
-              + where.string()
-              + " aside; start the node there again, or call storage::archive_retired_files");
+          formatted("{}: incomplete, because a start was interrupted while it moved the files of "
+                    "{} aside; start the node there again, or call storage::archive_retired_files",
+                    path, where.string()));
   return {};
 }
 

@@ -8,6 +8,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/directory.hpp>
 #include <understudy/detail/cluster/storage/little_endian.hpp>
 #include <understudy/detail/runtime/recovery/remains_format.hpp>
@@ -138,8 +139,8 @@ private:
   [[nodiscard]] expected<bytes> piece(std::uint64_t i) const {
     auto data = from_.read(start_of(i), length_of(i));
     if (data && understudy::digest_of(data->view(), seed_of(i)) != digests_[i])
-      return refusal("the piece at byte " + std::to_string(start_of(i))
-                     + " does not match its checksum, so the file is damaged");
+      return refusal(formatted(
+          "the piece at byte {} does not match its checksum, so the file is damaged", start_of(i)));
     return data;
   }
 
@@ -166,8 +167,8 @@ private:
   }
 
   [[nodiscard]] std::unexpected<failure> incomplete() const {
-    return refusal("the end is missing after " + std::to_string(from_.size)
-                   + " bytes, so the file is damaged or incomplete");
+    return refusal(formatted(
+        "the end is missing after {} bytes, so the file is damaged or incomplete", from_.size));
   }
 
   [[nodiscard]] std::unexpected<failure> refusal(const std::string& why) const {

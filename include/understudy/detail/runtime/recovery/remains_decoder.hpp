@@ -8,6 +8,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/protocol_version.hpp>
 #include <understudy/detail/cluster/storage/image_stream.hpp>
 #include <understudy/detail/runtime/recovery/entry_reader.hpp>
@@ -122,7 +123,7 @@ private:
     for (; left-- > 0; next = next.next()) {
       auto one = read_entry(from);
       if (one.index != next || next == log_index{})
-        throw wire::malformed{"entry " + std::to_string(next.value) + " is missing"};
+        throw wire::malformed{formatted("entry {} is missing", next.value)};
       all_.failed = left == 0 ? rearmed(one) : std::nullopt;
       if (all_.failed)
         break;

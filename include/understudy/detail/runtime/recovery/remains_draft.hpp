@@ -5,6 +5,7 @@
 /// Writes a remains file piece by piece, and gives it its name only when it is complete.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
@@ -119,8 +120,7 @@ private:
   /// Other writers and other users may share the directory, so the temporary name is random.
   [[nodiscard]] static std::string temporary_name() {
     std::random_device random;
-    return ".understudy-" + std::to_string(random()) + '-' + std::to_string(random())
-           + std::string{storage::unfinished_suffix};
+    return formatted(".understudy-{}-{}{}", random(), random(), storage::unfinished_suffix);
   }
 
   [[nodiscard]] expected<void> check_name() const {
@@ -129,15 +129,14 @@ private:
     if (!exists(found) || (then_ == if_exists::replace && is_regular_file(found)))
       return {};
     return fail(errc::storage_foreign,
-                path_.string() + ": already exists"
-                    + (is_regular_file(found) ? "" : " and is not a regular file")
-                    + "; choose another name");
+                formatted("{}: already exists{}; choose another name", path_.string(),
+                          is_regular_file(found) ? "" : " and is not a regular file"));
   }
 
   expected<void> create() {
 #ifdef O_TMPFILE // Linux
     descriptor made{::open(in_->path().c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600)};
-    unnamed_ = "/proc/self/fd/" + std::to_string(made.get());
+    unnamed_ = formatted("/proc/self/fd/{}", made.get());
     if (made && ::access(unnamed_.c_str(), F_OK) == 0) {
       content_ = std::make_shared<storage::posix_file>(std::move(made), path_.string());
       return {};

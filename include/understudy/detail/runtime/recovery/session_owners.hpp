@@ -7,6 +7,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/runtime/recovery/entry_reader.hpp>
 #include <understudy/storage/remains.hpp>
@@ -33,7 +34,7 @@ public:
   /// Returns the name of a member, or else the id of the session.
   [[nodiscard]] std::string name_of(session_id session) const {
     const auto found = names_.find(session);
-    return found != names_.end() ? found->second : "session-" + std::to_string(session.value);
+    return found != names_.end() ? found->second : formatted("session-{}", session.value);
   }
 
 private:

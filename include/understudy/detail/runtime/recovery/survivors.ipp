@@ -5,6 +5,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/raft_core/quorum.hpp>
 #include <understudy/storage/survivors.hpp>
@@ -34,18 +35,18 @@ namespace detail {
   for (const auto id : so_far.missing)
     missing += (missing.empty() ? "" : ", ") + label_of(members, id);
   std::vector<std::string> lines;
-  lines.push_back(label_of(members, chosen.node) + " has the newest data: its log ends with entry "
-                  + std::to_string(last.index.value) + " of term " + std::to_string(last.term.value)
-                  + ".");
-  lines.push_back("Of " + std::to_string(members.voters.size()) + " voters, these are missing: "
-                  + missing + ". Entries that only they stored are lost, even acknowledged ones.");
+  lines.push_back(formatted("{} has the newest data: its log ends with entry {} of term {}.",
+                            label_of(members, chosen.node), last.index.value, last.term.value));
+  lines.push_back(formatted("Of {} voters, these are missing: {}. Entries that only they stored "
+                            "are lost, even acknowledged ones.",
+                            members.voters.size(), missing));
   const auto known = std::ranges::max(survivors, {}, &remains::committed).committed;
   if (known > last.index)
-    lines.push_back("The cluster had committed entries up to " + std::to_string(known.value) + ". "
-                    + std::to_string(known - last.index) + " of them are lost.");
+    lines.push_back(formatted("The cluster had committed entries up to {}. {} of them are lost.",
+                              known.value, known - last.index));
   if (chosen.committed < last.index)
-    lines.push_back("Entries after " + std::to_string(chosen.committed.value)
-                    + " are kept, although they may be uncommitted.");
+    lines.push_back(formatted("Entries after {} are kept, although they may be uncommitted.",
+                              chosen.committed.value));
   lines.push_back("All sessions end, and every other node must enter the cluster again.");
   return lines;
 }
@@ -78,11 +79,11 @@ UNDERSTUDY_SEAM expected<recovery_choice> inherit(std::span<const remains> survi
       continue;
     here.insert(one.node);
     if (cluster && of != cluster)
-      return fail(errc::cluster_mismatch,
-                  detail::survivor_label(survivors[found.from]) + " belongs to cluster "
-                      + std::to_string(cluster.value) + ", but " + detail::survivor_label(one)
-                      + " to cluster " + std::to_string(of.value)
-                      + "; recover one cluster at a time");
+      return fail(
+          errc::cluster_mismatch,
+          formatted("{} belongs to cluster {}, but {} to cluster {}; recover one cluster at a time",
+                    detail::survivor_label(survivors[found.from]), cluster.value,
+                    detail::survivor_label(one), of.value));
     if (!cluster || one.last() > survivors[found.from].last())
       found.from = i;
     cluster = of;
@@ -97,7 +98,7 @@ UNDERSTUDY_SEAM expected<recovery_choice> inherit(std::span<const remains> survi
   const auto in_force = survivors[found.from].members().content;
   for (const auto* half : {&in_force->voters, &in_force->outgoing})
     for (const auto id : *half)
-      if (!here.contains(id) && std::ranges::find(found.missing, id) == found.missing.end())
+      if (!here.contains(id) && !std::ranges::contains(found.missing, id))
         found.missing.push_back(id);
   found.losses = detail::losses_of(survivors, found);
   return found;

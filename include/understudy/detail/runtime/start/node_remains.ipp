@@ -4,6 +4,7 @@
 /// \file
 /// Takes the remains of a running node, without delaying its raft core.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/raft_core/core.hpp>
 #include <understudy/detail/runtime/actors/node_actors.hpp>
 #include <understudy/detail/runtime/actors/shell/control.hpp>
@@ -70,8 +71,8 @@ private:
     if (now.trouble.code != errc::machine_stopped)
       return {};
     return fail(now.trouble.code,
-                "the state machine stopped " + now.trouble.detail + "; ask another node"
-                    + (serves(now.verdict) ? ", or use nodectl backup --before-failure" : ""));
+                formatted("the state machine stopped {}; ask another node{}", now.trouble.detail,
+                          serves(now.verdict) ? ", or use nodectl backup --before-failure" : ""));
   }
 
   [[nodiscard]] expected<remains> read() const {
@@ -87,8 +88,10 @@ private:
                   "a backup needs a leader that confirms the newest write (" + newest.error().detail
                       + "); nodectl save copies this node's data without a leader");
     if (!node_.wait_until([&](const node_status& now) { return now.applied >= *newest; }, left()))
-      return fail(errc::stale, "this node has not applied entry " + std::to_string(newest->value)
-                                   + " yet; take the backup from another node");
+      return fail(
+          errc::stale,
+          formatted("this node has not applied entry {} yet; take the backup from another node",
+                    newest->value));
     const auto state = mark_of_state();
     return await(node_.open_remains()).and_then([&](remains all) {
       const auto marked = all.marks.empty() ? log_index{} : all.marks.back().index;

@@ -16,6 +16,7 @@
 #include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/base/core/members/member_place.hpp>
 #include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/cluster/replica/view_publisher.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
@@ -85,7 +86,7 @@ struct node_inputs : node_options {
   add("", complaints(monitor_inputs_of(o, self, returning)));
   add("parts: ", complaints(o.parts.all()));
   if (std::max(o.pages.open.size(), o.pages.admin.size()) > page_urls::bytes_max)
-    add("pages: ", {"a URL must have at most " + std::to_string(page_urls::bytes_max) + " bytes"});
+    add("pages: ", {formatted("a URL must have at most {} bytes", page_urls::bytes_max)});
   if (o.view_lag < view_publisher::pause_min || o.view_lag > std::chrono::minutes{1})
     add("", {"view_lag must be from 1 ms to 1 minute"});
   if (!o.directory.empty() && o.store)
@@ -188,13 +189,13 @@ struct node_start {
     discard(*old);
   }
   if (o.log)
-    o.log(log_prefix(display_name(start.self.id, o.name)) + "member "
-          + display_name(old->from.node, o.name, true)
-          + " has lost its place in the roster. This node "
-          + (plan->head_start        ? "reuses its log from "
-             : start.old_log.empty() ? "leaves its doubtful log in "
-                                     : "has no space for its log in ")
-          + old->path + " and enters cluster " + std::to_string(plan->cluster.value));
+    o.log(formatted(
+        "{}member {} has lost its place in the roster. This node {}{} and enters cluster {}",
+        log_prefix(display_name(start.self.id, o.name)), display_name(old->from.node, o.name, true),
+        plan->head_start        ? "reuses its log from "
+        : start.old_log.empty() ? "leaves its doubtful log in "
+                                : "has no space for its log in ",
+        old->path, plan->cluster.value));
   return plan;
 }
 
@@ -208,8 +209,7 @@ inline void follow(const start_plan& plan, node_options& o) {
     o.monitor.cluster = plan.cluster;
   for (const auto& m : plan.contacts) {
     const auto place = place_of(m);
-    if (o.seeds.size() < contacts_limit
-        && std::ranges::find(o.seeds, place.id, &contact::id) == o.seeds.end())
+    if (o.seeds.size() < contacts_limit && !std::ranges::contains(o.seeds, place.id, &contact::id))
       o.seeds.push_back(place);
   }
 }
@@ -227,7 +227,8 @@ inline void follow(const start_plan& plan, node_options& o) {
   o.found = false;
   o.expect = 0;
   if (o.log)
-    o.log(log_prefix(o.name) + "this node joins, but founds no cluster: " + good.error().detail);
+    o.log(formatted("{}this node joins, but founds no cluster: {}", log_prefix(o.name),
+                    good.error().detail));
   return {};
 }
 

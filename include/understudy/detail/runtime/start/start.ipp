@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
@@ -313,7 +314,7 @@ starter_for(caf::actor_system& system, node_inputs options, const hosted_machine
     const std::string task = what.restore ? "restore the backup" : "enter again";
     const auto event = report_between(
         options, before, node_event::kind::node_stopped,
-        {next.error().code, "the node cannot " + task + ": " + next.error().detail});
+        {next.error().code, formatted("the node cannot {}: {}", task, next.error().detail)});
     for (const auto& who : lives.take_subscribers())
       post_from_outside(forget_type(who), event);
     return nullptr;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/api/watch_cursor.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/base/wire/watch.hpp>
 #include <understudy/detail/runtime/actors/shell/answer_async.hpp>
@@ -138,9 +139,9 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
   if (!result)
     return std::unexpected{std::move(result.error())};
   if (result->index.next() < position())
-    return fail(errc::stale, "the watcher begins at index " + std::to_string(position().value)
-                                 + ", but the node has only applied up to "
-                                 + std::to_string(result->index.value));
+    return fail(errc::stale,
+                formatted("the watcher begins at index {}, but the node has only applied up to {}",
+                          position().value, result->index.value));
   const auto batch = replies_->read(result->body);
   if (!batch)
     return std::unexpected{batch.error()};
@@ -152,7 +153,7 @@ UNDERSTUDY_SEAM expected<std::size_t> watch_cursor::read(expected<reply>&& resul
       if (count > 0 && one.index != batch->front().index) // an entry arrives whole or not at all
         return count;
       return fail(added.error().code,
-                  "index " + std::to_string(one.index.value) + ": " + added.error().detail);
+                  formatted("index {}: {}", one.index.value, added.error().detail));
     }
     count += *added;
   }

@@ -6,6 +6,7 @@
 
 #include <understudy/core/configuration.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>
@@ -19,12 +20,13 @@ namespace understudy::detail {
 /// Returns the reason why no leader can be in `zone`; empty if one can, or if `zone` is empty.
 [[nodiscard]] inline std::string why_no_leader_in(const std::string& zone, const node_status& s) {
   const auto can_lead = [&](const member_status& m) {
-    return m.zone == zone && !m.pinned && std::ranges::count(s.voters, m.id) > 0;
+    return m.zone == zone && !m.pinned && std::ranges::contains(s.voters, m.id);
   };
   if (zone.empty() || std::ranges::any_of(s.members, can_lead))
     return {};
-  return "the leader cannot be in zone " + zone + ", because it has no "
-         + (std::ranges::count(s.members, zone, &member_status::zone) > 0 ? "voter" : "member");
+  return formatted("the leader cannot be in zone {}, because it has no {}", zone,
+                   std::ranges::contains(s.members, zone, &member_status::zone) ? "voter"
+                                                                                : "member");
 }
 
 /// Returns a sentence for each wish of an operator that is not met now.
@@ -37,7 +39,7 @@ namespace understudy::detail {
     all.push_back("the leader is outside zone " + s.leader_zone
                   + ", until a voter there is up to date and reaches all voters");
   for (const auto& m : s.members)
-    if (m.pinned && m.status == standing::present && std::ranges::count(s.voters, m.id) > 0)
+    if (m.pinned && m.status == standing::present && std::ranges::contains(s.voters, m.id))
       all.push_back(name_among(s.members, m.id)
                     + " is pinned, but the cluster still needs its vote");
   return all;
@@ -56,9 +58,9 @@ namespace understudy::detail {
     if (m.protocol_version < protocol || m.machine_version < machine)
       all.push_back(std::string{update_step} + name_among(in.members, m.id));
   if (protocol > in.protocol_version)
-    all.push_back("use-protocol " + std::to_string(protocol));
+    all.push_back(formatted("use-protocol {}", protocol));
   if (machine > in.machine_version)
-    all.push_back("use-version " + std::to_string(machine));
+    all.push_back(formatted("use-version {}", machine));
   return all;
 }
 
@@ -71,7 +73,7 @@ namespace understudy::detail {
   const auto differs = [&](const layout_vote& one) { return one.digest != votes.front().digest; };
   const auto is_silent = [&](const member_status& m) {
     return s.leader == s.id && m.id != s.id && !m.in_contact && !votes.empty()
-           && std::ranges::count(votes, m.id, &layout_vote::who) == 0;
+           && !std::ranges::contains(votes, m.id, &layout_vote::who);
   };
   return std::ranges::any_of(votes, differs) || std::ranges::any_of(s.members, is_silent);
 }
@@ -88,9 +90,8 @@ inline void add_kinds_steps(const std::vector<resource_usage>& usage, std::vecto
     else if (one.resource == "kinds_version_of_newest_host")
       to.push_back(std::string{update_step} + "the older hosts of named actors");
     else if (one.resource == "kinds_version_of_hosts" && one.used > in_use && !follows)
-      to.push_back("raise-kinds " + std::to_string(one.used)
-                   + (one.member.empty() ? "" : " --member ")
-                   + std::string{one.member.substr(one.member.rfind(':') + 1)});
+      to.push_back(formatted("raise-kinds {}{}{}", one.used, one.member.empty() ? "" : " --member ",
+                             one.member.substr(one.member.rfind(':') + 1)));
   }
 }
 
@@ -102,7 +103,7 @@ inline void add_actor_remarks(const std::vector<resource_usage>& usage,
     if (one.structure != "mailboxes" || one.used == 0)
       continue;
     const auto counted = [&](const std::string& noun) {
-      return std::to_string(one.used) + ' ' + noun + (one.used == 1 ? " is" : "s are");
+      return formatted("{} {}{}", one.used, noun, one.used == 1 ? " is" : "s are");
     };
     if (one.resource == "set_aside")
       to.push_back(counted("message") + " set aside: see nodectl aside");

@@ -12,6 +12,7 @@
 #include <understudy/detail/base/core/errors/error_counts.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/cluster/protocol/connection_counters.hpp>
 #include <understudy/detail/cluster/roster/role_of.hpp>
@@ -207,13 +208,14 @@ inline void add_update(node_status& s, const status_notes& notes) {
   add_kinds_steps(notes.measures.usage, s.update_steps, has_one_version);
   s.service_version = has_one_version ? roster.machine_version : service_version_in(notes);
   for (const auto& one : notes.divergences)
-    s.remarks.push_back("it differs from " + name_among(s.members, one.peer) + " in "
-                        + entries_of(one));
+    s.remarks.push_back(
+        formatted("it differs from {} in {}", name_among(s.members, one.peer), entries_of(one)));
   if (s.verdict == state_verdict::disputed)
     s.remarks.emplace_back(dispute_text);
   if (lacks_record(roster, s))
-    s.remarks.push_back("version " + std::to_string(roster.machine_version)
-                        + " has no record of its types, until all members run with the same types");
+    s.remarks.push_back(formatted(
+        "version {} has no record of its types, until all members run with the same types",
+        roster.machine_version));
   for (const auto& [host, some] : notes.host_remarks)
     s.remarks.insert(s.remarks.end(), some.begin(), some.end());
 }
@@ -247,10 +249,10 @@ inline void add_roster(node_status& s, const status_notes& notes) {
   s.unmet_wishes = unmet_wishes(s);
   add_update(s, notes);
   for (const auto& [of, ahead] : core.wrong_clocks)
-    s.remarks.push_back("the clock of " + name_among(s.members, of) + " is "
-                        + std::to_string(std::chrono::abs(ahead) / std::chrono::seconds{1})
-                        + (ahead > interval{0} ? " s ahead of" : " s behind")
-                        + " the time that a majority of the voters has reached");
+    s.remarks.push_back(
+        formatted("the clock of {} is {}{} the time that a majority of the voters has reached",
+                  name_among(s.members, of), std::chrono::abs(ahead) / std::chrono::seconds{1},
+                  ahead > interval{0} ? " s ahead of" : " s behind"));
   add_actor_remarks(notes.measures.usage, s.remarks);
   add_refusal_remarks(notes.measures.usage, s.remarks);
   s.trails = notes.trails && !core.leads;

@@ -13,6 +13,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
 #include <understudy/detail/base/core/tools/polling_rule.hpp>
 #include <understudy/detail/base/security/local_user.hpp>
@@ -241,7 +242,8 @@ private:
     learn_cluster();
     auto& result = *m.result;
     if (result.is_shortage)
-      log_shortage("cannot connect to " + protocol::host_and_port(m.where) + ": " + result.why);
+      log_shortage(
+          formatted("cannot connect to {}: {}", protocol::host_and_port(m.where), result.why));
     if (!result.socket)
       return use([&](auto& switchboard, outbox& out) {
         switchboard.unreachable(m.where, result.refused, now(), out);

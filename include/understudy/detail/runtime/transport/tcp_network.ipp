@@ -3,6 +3,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/security/tls_context.hpp>
@@ -35,8 +36,9 @@ namespace detail {
 listen_at(event_loop& loop, const protocol::endpoint& where) {
   const auto made = caf::io::network::new_tcp_acceptor_impl(where.port, where.host.c_str(), true);
   if (!made)
-    return fail(errc::invalid_option, "listen: cannot listen on " + protocol::host_and_port(where)
-                                          + ": " + caf::to_string(made.error()));
+    return fail(errc::invalid_option,
+                formatted("listen: cannot listen on {}: {}", protocol::host_and_port(where),
+                          caf::to_string(made.error())));
   return caf::make_counted<pausing_doorman>(loop, *made);
 }
 

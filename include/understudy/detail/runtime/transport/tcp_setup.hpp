@@ -7,6 +7,7 @@
 #include <understudy/api/network_opener.hpp>
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/cluster/protocol/hello.hpp>
 #include <understudy/detail/cluster/protocol/switchboard_options.hpp>
@@ -82,11 +83,10 @@ struct tcp_places {
   if (o.connect_limit <= interval{0})
     wrong += "; connect_limit must be positive";
   if (o.poll_limit < interval{0} || o.poll_limit > std::chrono::milliseconds{1})
-    wrong += "; poll_limit must be from 0 to 1 ms, and is " + std::to_string(o.poll_limit.count())
-             + " ns";
+    wrong += formatted("; poll_limit must be from 0 to 1 ms, and is {} ns", o.poll_limit.count());
   if (o.protocol_max < protocol::version_min || o.protocol_max > protocol::version_max)
-    wrong += "; protocol_max must be from " + std::to_string(protocol::version_min) + " to "
-             + std::to_string(protocol::version_max) + ", and is " + std::to_string(o.protocol_max);
+    wrong += formatted("; protocol_max must be from {} to {}, and is {}", protocol::version_min,
+                       protocol::version_max, o.protocol_max);
   if (!wrong.empty())
     return fail(errc::invalid_option, "network: " + wrong.substr(2));
   return tcp_places{std::move(*listen), std::move(advertise)};

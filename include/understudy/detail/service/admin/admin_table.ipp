@@ -6,6 +6,7 @@
 
 #include <understudy/api/rescue.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/status/open_steps.hpp>
 #include <understudy/detail/service/admin/admin_call.hpp>
@@ -79,9 +80,9 @@ inline void leave(const admin_call& call) {
     else if (spared.error().code != errc::rejected)
       call.reply(std::unexpected{spared.error()});
     else
-      call.reply(error_answer("still_needed", call.before.name
-                                                  + " keeps running: " + spared.error().detail
-                                                  + ". To leave anyway, force it"));
+      call.reply(
+          error_answer("still_needed", formatted("{} keeps running: {}. To leave anyway, force it",
+                                                 call.before.name, spared.error().detail)));
   };
   call["force"].flag ? proceed({}) : call.node.give_up_vote(proceed);
 }
@@ -220,7 +221,7 @@ inline std::string why_not_safe(const expected<understudy::forecast>& then, memb
     return "no other member can take its seat";
   if (!then->majority)
     return "too few of the remaining voters reply and store writes in time";
-  if (std::ranges::find(then->voters, who) != then->voters.end())
+  if (std::ranges::contains(then->voters, who))
     return "no other member can take its seat";
   if (!then->complete)
     return "a seat would stay empty";

@@ -11,6 +11,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/text/utc_text.hpp>
 #include <understudy/detail/runtime/observe/stderr_lines.hpp>
 #include <understudy/status/events.hpp>
 
@@ -18,7 +19,6 @@
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
-#include <ctime>
 #include <functional>
 #include <initializer_list>
 #include <optional>
@@ -64,19 +64,7 @@ inline constexpr std::size_t log_value_bytes_max = 1'000;
   return quoted + (cut ? "...\"" : "\"");
 }
 
-/// Returns a time such as `2025-01-31T12:00:00.123Z`.
-[[nodiscard]] inline std::string as_utc(std::chrono::system_clock::time_point when) {
-  const auto since = when.time_since_epoch();
-  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
-  const auto seconds = static_cast<std::time_t>(ms / 1'000);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 64> text{};
-  const auto length = std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S", &parts);
-  std::array<char, 8> rest{};
-  std::snprintf(rest.data(), rest.size(), ".%03dZ", static_cast<int>(ms % 1'000));
-  return std::string{text.data(), length} + rest.data();
-}
+using understudy::detail::as_utc;
 
 /// Writes events to a sink. Safe from any thread: each line is one call of the sink.
 class event_log {

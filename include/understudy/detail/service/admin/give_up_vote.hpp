@@ -10,6 +10,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/status/status.hpp>
 
 #include <algorithm>
@@ -23,7 +24,7 @@ namespace understudy::web {
 namespace detail {
 
 [[nodiscard]] inline bool may_vote(const node_status& now) {
-  return now.changing || std::ranges::count(now.voters, now.id) > 0;
+  return now.changing || std::ranges::contains(now.voters, now.id);
 }
 
 /// Fails if too few of the other voters have replied for a majority among them.
@@ -32,7 +33,7 @@ namespace detail {
   std::size_t replies = 0;
   std::string silent;
   for (const auto& m : all.own.members) {
-    if (m.id == all.own.id || std::ranges::count(all.own.voters, m.id) == 0)
+    if (m.id == all.own.id || !std::ranges::contains(all.own.voters, m.id))
       continue;
     ++others;
     if (all.reports.contains(m.id))
@@ -81,7 +82,8 @@ void pin_until_relieved(Node& node, const member_status& own, interval limit,
       then(unpinned
                ? fail(errc::rejected, why)
                : fail(errc::outcome_unknown,
-                      name + " does not leave, but may be pinned: unpin it. The cause is: " + why));
+                      formatted("{} does not leave, but may be pinned: unpin it. The cause is: {}",
+                                name, why)));
     };
     node.execute(understudy::pin_member{.who = own.id, .pinned = false, .is_temporary = true},
                  timeout, report);

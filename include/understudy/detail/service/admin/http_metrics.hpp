@@ -4,6 +4,7 @@
 /// \file
 /// Counts the requests of an HTTP port, and reports them as metrics.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/http_limits.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/status/metric.hpp>
@@ -50,7 +51,7 @@ http_metrics(const http_counters& port, const detail::counters_by_route* routes 
       to.push_back(std::move(one));
     };
     for (std::size_t digit = 2; digit < of.answers.size(); ++digit)
-      add(answers, {{std::to_string(digit) + "xx"}, of.answers[digit].load()});
+      add(answers, {{formatted("{}xx", digit)}, of.answers[digit].load()});
     add(seconds, {{}, static_cast<double>(of.microseconds) / 1e6});
     add(open, {{}, of.open.load()});
   };

@@ -4,6 +4,7 @@
 /// \file
 /// Replies to requests while a node loads its data.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
 #include <understudy/storage/load_progress.hpp>
@@ -29,8 +30,8 @@ public:
     if (total == 0)
       return "the node is starting";
     const auto mb = [](std::uint64_t bytes) { return std::to_string(bytes / 1'000'000); };
-    return "the node is loading its data: " + mb(read) + " of " + mb(total) + " MB are read ("
-           + std::to_string(read * 100 / total) + " %)";
+    return formatted("the node is loading its data: {} of {} MB are read ({} %)", mb(read),
+                     mb(total), read * 100 / total);
   }
 
   void answer(const http_request& asked, const http_reply& reply) const {

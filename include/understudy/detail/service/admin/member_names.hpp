@@ -7,6 +7,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
@@ -41,12 +42,13 @@ namespace understudy::web {
   }
   const auto quoted = "'" + understudy::detail::cut_text(text, 80) + "'";
   if (found.empty())
-    return std::unexpected{error_answer("member_unknown", "no member has the name or id " + quoted
-                                                              + understudy::hint_at(text, names))};
+    return std::unexpected{
+        error_answer("member_unknown", formatted("no member has the name or id {}{}", quoted,
+                                                 understudy::hint_at(text, names)))};
   if (found.size() > 1)
-    return std::unexpected{error_answer("member_ambiguous", std::to_string(found.size())
-                                                                + " members have the name " + quoted
-                                                                + "; use one of the ids " + ids)};
+    return std::unexpected{error_answer(
+        "member_ambiguous", formatted("{} members have the name {}; use one of the ids {}",
+                                      found.size(), quoted, ids))};
   return found.front();
 }
 

@@ -5,6 +5,7 @@
 /// Sends a node's data as the body of a response.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/recovery/remains_encoder.hpp>
 #include <understudy/detail/service/admin/admin_table.hpp>
 #include <understudy/http/http_message.hpp>
@@ -30,9 +31,10 @@ namespace understudy::web {
 [[nodiscard]] inline expected<http_answer> remains_answer(understudy::remains data,
                                                           std::uint32_t knows) {
   if (const auto used = protocol_of(data); used > knows)
-    return fail(errc::version_unsupported,
-                "this nodectl is too old for the data of protocol version " + std::to_string(used)
-                    + ": update nodectl");
+    return fail(
+        errc::version_unsupported,
+        formatted("this nodectl is too old for the data of protocol version {}: update nodectl",
+                  used));
   understudy::remains_encoder made{std::move(data)};
   const name_value size{estimated_length_header, std::to_string(made.estimated_size())};
   auto more = [parts = std::move(made)](const part_taker& take) mutable {

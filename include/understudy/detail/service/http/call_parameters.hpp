@@ -5,6 +5,7 @@
 /// Reads the parts of a request one after the other, and keeps the first failure for the end.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>
 
 #include <algorithm>
@@ -75,7 +76,7 @@ public:
       return otherwise.value_or(0);
     const auto value = take(number_of(name, *given));
     if (value == 0 || value > most)
-      refuse(name + " must be from 1 to " + std::to_string(most) + ", but is " + *given);
+      refuse(formatted("{} must be from 1 to {}, but is {}", name, most, *given));
     return value;
   }
 

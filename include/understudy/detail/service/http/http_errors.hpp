@@ -8,6 +8,7 @@
 /// docs/reference/errors.md.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <algorithm>
 #include <array>
@@ -196,7 +197,7 @@ template <class Use> void each_http_error(Use use) {
 [[nodiscard]] inline certainty certainty_of_retry(const http_error& line) {
   constexpr std::array<std::string_view, 6> for_every_attempt{
       "invalid_option", "rejected", "declined", "not_applied", "reply_too_large", "reply_purged"};
-  return std::ranges::count(for_every_attempt, line.name) > 0 ? line.certainty : certainty::unknown;
+  return std::ranges::contains(for_every_attempt, line.name) ? line.certainty : certainty::unknown;
 }
 
 /// Returns all errors as a Markdown table, for the OpenAPI document.
@@ -204,9 +205,8 @@ template <class Use> void each_http_error(Use use) {
   std::string text
       = "| status | `error` | `certainty` | | meaning |\n| --- | --- | --- | --- | --- |\n";
   each_http_error([&](const http_error& line) {
-    text += "| " + std::to_string(line.status) + " | `" + std::string{line.name} + "` | `"
-            + std::string{to_string(line.certainty)} + "` | " + (line.later ? "`Retry-After`" : "")
-            + " | " + std::string{line.meaning} + " |\n";
+    text += formatted("| {} | `{}` | `{}` | {} | {} |\n", line.status, line.name,
+                      to_string(line.certainty), line.later ? "`Retry-After`" : "", line.meaning);
   });
   return text;
 }

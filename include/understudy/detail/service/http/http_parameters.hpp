@@ -11,6 +11,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/http/http_message.hpp>
 
@@ -62,8 +63,8 @@ template <class Number> [[nodiscard]] std::optional<Number> parse_number(std::st
     return true;
   if (text == "false" || text == "False" || text == "0")
     return false;
-  return bad_parameter(name + " must be true or false, but is '"
-                       + understudy::detail::cut_text(text, 80) + "'");
+  return bad_parameter(formatted("{} must be true or false, but is '{}'", name,
+                                 understudy::detail::cut_text(text, 80)));
 }
 
 /// Returns the parameter `name`, above 0 and at most `most` seconds. The default is `otherwise`.
@@ -74,9 +75,9 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
     return otherwise;
   const auto seconds = parse_number<double>(*text).value_or(0);
   if (!(seconds > 0 && seconds <= most))
-    return bad_parameter(name + " must be above 0 and at most "
-                         + std::to_string(static_cast<std::int64_t>(most)) + " seconds, but is '"
-                         + understudy::detail::cut_text(*text, 80) + "'");
+    return bad_parameter(formatted("{} must be above 0 and at most {} seconds, but is '{}'", name,
+                                   static_cast<std::int64_t>(most),
+                                   understudy::detail::cut_text(*text, 80)));
   const auto wanted = std::chrono::duration_cast<interval>(std::chrono::duration<double>{seconds});
   return std::max(wanted, interval{1}); // 0 would mean no limit
 }
@@ -87,17 +88,18 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
     return *number;
   if (const auto real = parse_number<double>(text); real && *real >= 0 && is_exact_integer(*real))
     return static_cast<std::uint64_t>(*real);
-  return bad_parameter(name + " must be an unsigned 64-bit integer, but is '"
-                       + understudy::detail::cut_text(text, 80) + "'");
+  return bad_parameter(formatted("{} must be an unsigned 64-bit integer, but is '{}'", name,
+                                 understudy::detail::cut_text(text, 80)));
 }
 
 /// Fails if a parameter is not among `known`, or is given twice.
 [[nodiscard]] inline expected<void> only_parameters(const http_request& asked,
                                                     const std::vector<std::string>& known) {
   for (const auto& [name, value] : asked.query) {
-    if (std::ranges::find(known, name) == known.end())
-      return bad_parameter("unknown parameter '" + understudy::detail::cut_text(name, 80) + "'"
-                           + understudy::hint_at(name, known));
+    if (!std::ranges::contains(known, name))
+      return bad_parameter(formatted("unknown parameter '{}'{}",
+                                     understudy::detail::cut_text(name, 80),
+                                     understudy::hint_at(name, known)));
     if (std::ranges::count(asked.query, name, &name_value::first) > 1)
       return bad_parameter("the parameter '" + name + "' is given twice");
   }
@@ -116,7 +118,7 @@ seconds_of(const http_request& asked, const std::string& name, double most, inte
   if (!number)
     return std::unexpected{number.error()};
   if (*number == 0 || !std::in_range<std::uint32_t>(*number))
-    return bad_parameter(name + " must be from 1 to 4294967295, but is " + std::to_string(*number));
+    return bad_parameter(formatted("{} must be from 1 to 4294967295, but is {}", name, *number));
   return static_cast<std::uint32_t>(*number);
 }
 

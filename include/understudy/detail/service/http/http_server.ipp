@@ -4,6 +4,7 @@
 //
 // Listens on a port, and accepts its connections. beast/connection.hpp serves them.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/http/beast/connection.hpp>
@@ -61,8 +62,8 @@ inline expected<tcp::acceptor> listen_at(asio::io_context& context, const protoc
       return listener;
     first_error = first_error ? first_error : failed;
   }
-  return fail_publicly(errc::invalid_option,
-                       "cannot listen at " + host_and_port(at) + ": " + first_error.message());
+  return fail_publicly(errc::invalid_option, formatted("cannot listen at {}: {}", host_and_port(at),
+                                                       first_error.message()));
 }
 
 } // namespace detail

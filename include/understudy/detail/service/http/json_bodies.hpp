@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/http/call_parameters.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
@@ -49,9 +50,10 @@ public:
   /// Fails if a field is not among `known`.
   void only(const std::vector<std::string>& known) {
     for (const auto& item : object_.items())
-      if (std::ranges::find(known, item.key()) == known.end())
-        return refuse("unknown field '" + understudy::detail::cut_text(item.key(), 80) + "'"
-                      + understudy::hint_at(item.key(), known));
+      if (!std::ranges::contains(known, item.key()))
+        return refuse(formatted("unknown field '{}'{}",
+                                understudy::detail::cut_text(item.key(), 80),
+                                understudy::hint_at(item.key(), known)));
   }
 
   /// Removes the fields with null, so that `size` and `only` skip them.
@@ -86,7 +88,7 @@ public:
       return text(name);
     auto data = from_base64(text(encoded));
     if (has(name))
-      refuse("'" + name + "' and '" + encoded + "' exclude each other");
+      refuse(formatted("'{}' and '{}' exclude each other", name, encoded));
     if (!data)
       refuse("'" + encoded + "' must be base64 with padding");
     return std::move(data).value_or("");
@@ -103,9 +105,9 @@ public:
       return 0;
     if (found->is_number_float()) {
       if (!is_exact_integer(found->get<double>())) {
-        refuse("'" + std::string{name}
-               + "' must be an integer of 64 bits, in plain digits from 2^53 on, but is "
-               + found->dump());
+        refuse(
+            formatted("'{}' must be an integer of 64 bits, in plain digits from 2^53 on, but is {}",
+                      name, found->dump()));
         return 0;
       }
       *found = found->get<std::int64_t>();
@@ -114,9 +116,9 @@ public:
                           ? std::in_range<Number>(found->get<std::uint64_t>())
                           : std::in_range<Number>(found->get<std::int64_t>());
     if (!fits)
-      refuse("'" + std::string{name} + "' must be from "
-             + std::to_string(std::numeric_limits<Number>::min()) + " to "
-             + std::to_string(std::numeric_limits<Number>::max()) + ", but is " + found->dump());
+      refuse(formatted("'{}' must be from {} to {}, but is {}", name,
+                       std::numeric_limits<Number>::min(), std::numeric_limits<Number>::max(),
+                       found->dump()));
     return found->get<Number>();
   }
 
@@ -138,8 +140,8 @@ public:
     const std::chrono::duration<double> time{found->get<double>()};
     if (time.count() > 0 && time <= most)
       return std::max(std::chrono::round<interval>(time), interval{1});
-    refuse("'" + name + "' must be above 0 and at most " + std::to_string(most.count())
-           + " seconds, but is " + found->dump());
+    refuse(formatted("'{}' must be above 0 and at most {} seconds, but is {}", name, most.count(),
+                     found->dump()));
     return {};
   }
 
@@ -155,7 +157,7 @@ public:
   [[nodiscard]] std::vector<json_fields> objects(const std::string& name, std::size_t most) {
     std::vector<json_fields> all;
     for (auto& item : take_array(name, most)) {
-      all.push_back(json_fields{*failure_, name + '[' + std::to_string(all.size()) + "]: "});
+      all.push_back(json_fields{*failure_, formatted("{}[{}]: ", name, all.size())});
       all.back().adopt(std::move(item), "");
     }
     return all;
@@ -169,7 +171,7 @@ public:
     if (!has(name))
       refuse("'" + name + "' is missing");
     for (auto& item : take_array(name, most)) {
-      const auto place = name + '[' + std::to_string(all.size()) + ']';
+      const auto place = formatted("{}[{}]", name, all.size());
       json_fields one{*failure_, place_};
       one.object_[place] = std::move(item);
       all.push_back((one.*read_item)(place));
@@ -184,8 +186,8 @@ private:
       return std::move(*found);
     if (found)
       failure_->note(
-          public_failure(errc::too_large, "'" + name + "' has " + std::to_string(found->size())
-                                              + " items; the maximum is " + std::to_string(most)));
+          public_failure(errc::too_large, formatted("'{}' has {} items; the maximum is {}", name,
+                                                    found->size(), most)));
     return nlohmann::json::array();
   }
 
@@ -196,7 +198,7 @@ private:
     if (value.is_object())
       object_ = std::move(value);
     else
-      refuse(subject + "must be a JSON object, but is of type " + value.type_name());
+      refuse(formatted("{}must be a JSON object, but is of type {}", subject, value.type_name()));
   }
 
   /// Returns null, and fails, unless the field exists and has the wanted type.
@@ -208,7 +210,7 @@ private:
     refuse("'" + std::string{name}
            + (found == object_.end()
                   ? "' is missing"
-                  : "' must be " + std::string{wanted} + ", but is of type " + found->type_name()));
+                  : formatted("' must be {}, but is of type {}", wanted, found->type_name())));
     return nullptr;
   }
 

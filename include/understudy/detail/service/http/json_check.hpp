@@ -7,6 +7,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -29,7 +30,7 @@ inline constexpr std::size_t json_values_max = 10'000;
   const auto line = 1 + std::ranges::count(before, '\n');
   const auto begin = before.rfind('\n');
   const auto column = begin == std::string_view::npos ? before.size() : before.size() - begin - 1;
-  return "line " + std::to_string(line) + ", column " + std::to_string(column + 1);
+  return formatted("line {}, column {}", line, column + 1);
 }
 
 namespace detail {
@@ -88,8 +89,7 @@ public:
 private:
   bool count() {
     return ++values_ <= values_max_
-           || refuse(errc::too_large,
-                     "the body has more than " + std::to_string(values_max_) + " values");
+           || refuse(errc::too_large, formatted("the body has more than {} values", values_max_));
   }
 
   bool refuse(errc code, std::string why) {

@@ -45,7 +45,7 @@ template <class Predicate>
 /// Returns the schema of a parameter or a header. The default is a string.
 [[nodiscard]] inline json schema_of_parameter(std::string_view name) {
   const auto is_in = [&](std::initializer_list<std::string_view> names) {
-    return std::ranges::count(names, name) > 0;
+    return std::ranges::contains(names, name);
   };
   if (is_in({"timeout", "ttl", "max_age", "wait", "delay", "per", "backoff", "backoff_max",
              "unique_for", "Understudy-TTL"}))
@@ -104,7 +104,7 @@ template <class Route> [[nodiscard]] json parameters_of(const Route& route) {
       all.push_back(
           {{"name", name},
            {"in", in},
-           {"required", in == "path" || std::ranges::count(route.shape.required, name) > 0},
+           {"required", in == "path" || std::ranges::contains(route.shape.required, name)},
            {"schema", schema_of_parameter(name)}});
   };
   add(words_in(route.rest, is_upper), "path");

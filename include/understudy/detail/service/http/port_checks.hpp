@@ -5,6 +5,7 @@
 /// Checks the options of a port, and names each invalid option as its user has written it.
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/service/http/cors_rules.hpp>
@@ -37,7 +38,7 @@ address_of(std::string_view option, const std::string& text, complaint_list& fou
 inline void check_file(std::string_view option, const std::string& path, complaint_list& found) {
   std::error_code why;
   if (!path.empty() && !std::filesystem::is_regular_file(path, why))
-    found.push_back(std::string{option} + ": the file " + in_quotes(path) + " does not exist");
+    found.push_back(formatted("{}: the file {} does not exist", option, in_quotes(path)));
 }
 
 namespace detail {
@@ -59,22 +60,22 @@ inline void check_token_file(const std::string& option, const std::string& path,
 /// Checks the options of a port, whose names begin with `prefix`.
 inline void check_port(const std::string& prefix, const port_options& port, complaint_list& found) {
   if (port.certificate.empty() != port.key.empty())
-    found.push_back(prefix + "-certificate and " + prefix + "-key must be set together");
+    found.push_back(formatted("{}-certificate and {}-key must be set together", prefix, prefix));
   check_file(prefix + "-certificate", port.certificate, found);
   check_file(prefix + "-key", port.key, found);
   detail::check_token_file(prefix + "-token-file", port.token_file, found);
   detail::check_token_file(prefix + "-read-token-file", port.read_token_file, found);
   for (const auto& url : port.allowed_origins)
     if (url != cors_rules::any && !listed_origin_of(url))
-      found.push_back(prefix + "-allow-origin must be SCHEME://[*.]HOST[:PORT] or *, but is "
-                      + in_quotes(url));
+      found.push_back(formatted("{}-allow-origin must be SCHEME://[*.]HOST[:PORT] or *, but is {}",
+                                prefix, in_quotes(url)));
   for (const auto& host : port.allowed_hosts)
     if (host.contains(':') || !origin_of("http://" + host))
-      found.push_back(prefix + "-allow-host must be a name without a port, but is "
-                      + in_quotes(host));
+      found.push_back(formatted("{}-allow-host must be a name without a port, but is {}", prefix,
+                                in_quotes(host)));
   if (!port.url.empty() && !origin_of(port.url))
-    found.push_back(prefix + "-url must be http://HOST[:PORT] or https://HOST[:PORT], but is "
-                    + in_quotes(port.url));
+    found.push_back(formatted("{}-url must be http://HOST[:PORT] or https://HOST[:PORT], but is {}",
+                              prefix, in_quotes(port.url)));
 }
 
 /// `prefix` begins the name of each option, such as `--`.
@@ -84,17 +85,18 @@ inline void check_admin(const std::string& prefix, const std::string& address,
   const auto at = address_of(name, address, found);
   check_port(name, port, found);
   if (!port.allowed_origins.empty() && port.token_file.empty())
-    found.push_back(name + "-allow-origin needs " + name + "-token-file");
+    found.push_back(formatted("{}-allow-origin needs {}-token-file", name, name));
   if (!port.read_token_file.empty() && port.token_file.empty() && at
       && !protocol::is_loopback(at->host))
-    found.push_back(name + "-read-token-file needs " + name
-                    + "-token-file, or callers without a token could write");
+    found.push_back(
+        formatted("{}-read-token-file needs {}-token-file, or callers without a token could write",
+                  name, name));
   const bool is_protected = !port.certificate.empty() && !port.token_file.empty();
   if (at && !protocol::is_loopback(at->host) && !is_protected && !insecure)
-    found.push_back(name + ' ' + in_quotes(address) + " is reachable from other hosts; set " + name
-                    + "-certificate, " + name + "-key and " + name
-                    + "-token-file, or use an address such as 127.0.0.1:9080 (" + prefix
-                    + "insecure admits all peers)");
+    found.push_back(formatted(
+        "{} {} is reachable from other hosts; set {}-certificate, {}-key and {}-token-file, or use "
+        "an address such as 127.0.0.1:9080 ({}insecure admits all peers)",
+        name, in_quotes(address), name, name, name, prefix));
 }
 
 /// Checks both ports of an `admin_options`. `second` is the name of the second port's option.
@@ -105,14 +107,14 @@ inline void check_admin(const std::string& prefix, const std::string& address,
   check_port(prefix + second, o.probe_access, found);
   const auto at = address_of(prefix + second, o.probes, found);
   if (!o.probe_access.read_token_file.empty() && o.probe_access.token_file.empty())
-    found.push_back(prefix + second + "-read-token-file needs " + prefix + second
-                    + "-token-file, or callers without a token could write");
+    found.push_back(formatted(
+        "{}{}-read-token-file needs {}{}-token-file, or callers without a token could write",
+        prefix, second, prefix, second));
   if (at && (o.routes || (!o.offers.empty() && !o.authorize)) && !protocol::is_loopback(at->host)
       && o.probe_access.token_file.empty() && !o.insecure)
-    found.push_back(prefix + second + ' ' + in_quotes(o.probes)
-                    + " offers requests to other hosts; set " + prefix + second
-                    + "-token-file, or use an address such as 127.0.0.1:8080 (" + prefix
-                    + "insecure admits all peers)");
+    found.push_back(formatted("{}{} {} offers requests to other hosts; set {}{}-token-file, or use "
+                              "an address such as 127.0.0.1:8080 ({}insecure admits all peers)",
+                              prefix, second, in_quotes(o.probes), prefix, second, prefix));
   return found;
 }
 

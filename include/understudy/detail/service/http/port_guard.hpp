@@ -5,6 +5,7 @@
 /// Checks the caller, the origin and the host of each request, before an API receives it.
 
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/security/local_user.hpp>
 #include <understudy/detail/service/http/cors_rules.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
@@ -137,9 +138,9 @@ public:
       if (const auto host = asked.header("Host");
           host && !detail::is_own_host(*host, url, secrets_.options().allowed_hosts))
         return error_answer("forbidden",
-                            "the host '" + cut_text(*host, 80) + "' is not this port's own; use an "
-                                + "address or localhost, or set " + (admin_ ? "--admin" : "--http")
-                                + "-allow-host",
+                            formatted("the host '{}' is not this port's own; use an address or "
+                                      "localhost, or set {}-allow-host",
+                                      cut_text(*host, 80), admin_ ? "--admin" : "--http"),
                             may_be_retry(asked));
     if (!origin)
       return std::nullopt;

@@ -5,6 +5,7 @@
 /// Adds the headers that state the position and the age of the data in a response.
 
 #include <understudy/api/calls.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/http/http_message.hpp>
 
 #include <chrono>
@@ -15,7 +16,7 @@ namespace understudy::web::detail {
 /// Returns a time in seconds, rounded up to milliseconds.
 [[nodiscard]] inline std::string seconds_text(interval time) {
   const auto ms = std::chrono::ceil<std::chrono::milliseconds>(time).count();
-  auto text = std::to_string(ms / 1'000) + '.' + std::to_string(1'000 + ms % 1'000).substr(1);
+  auto text = formatted("{}.{:03}", ms / 1'000, ms % 1'000);
   text.erase(text.find_last_not_of('0') + 1);
   return text.ends_with('.') ? text.substr(0, text.size() - 1) : text;
 }

@@ -12,6 +12,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/hex.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>
 
@@ -34,7 +35,7 @@ namespace understudy::web::http_sessions {
     both[i] = static_cast<std::byte>(cluster.value >> (8 * i) & 0xff);
     both[8 + i] = static_cast<std::byte>(session.value >> (8 * i) & 0xff);
   }
-  std::string text = std::to_string(session.value) + '-';
+  std::string text = formatted("{}-", session.value);
   const auto digest = digest_of(both);
   for (int shift = 56; shift >= 0; shift -= 8)
     text += understudy::detail::hex_of(static_cast<char>(digest >> shift));

@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/security/secret_file.hpp>
 #include <understudy/detail/service/http/port_checks.hpp>
 
@@ -29,11 +30,11 @@ namespace detail {
   const auto odd = std::ranges::find_if(
       text, [](char c) { return c <= ' ' || c > '~' || c == '"' || c == '\''; });
   if (odd != text.end())
-    return "character " + std::to_string(odd - text.begin() + 1)
-           + " of the token is a space, a quote or not printable ASCII";
+    return formatted("character {} of the token is a space, a quote or not printable ASCII",
+                     odd - text.begin() + 1);
   if (text.size() < token_bytes_min || text.size() > token_bytes_max)
-    return "the token has " + std::to_string(text.size()) + " characters, but needs "
-           + std::to_string(token_bytes_min) + " to " + std::to_string(token_bytes_max);
+    return formatted("the token has {} characters, but needs {} to {}", text.size(),
+                     token_bytes_min, token_bytes_max);
   return {};
 }
 
@@ -67,7 +68,7 @@ namespace detail {
     const auto why = line.starts_with('#') ? "begins with #, but a token file has no comments"
                                            : complaint_about_token(line);
     if (!why.empty())
-      return invalid((has_several ? "line " + std::to_string(number) + ": " : "") + why);
+      return invalid((has_several ? formatted("line {}: ", number) : "") + why);
     tokens.emplace_back(line);
   }
   return tokens;

@@ -5,6 +5,7 @@
 /// Makes any response of an application one valid HTTP message (RFC 9110 and 9112).
 
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/http/http_message.hpp>
@@ -32,7 +33,7 @@ namespace understudy::web::detail {
 /// Returns the reason why a response cannot be sent; empty if it can.
 [[nodiscard]] inline std::string flaw_of(const http_answer& what) {
   if (what.status < 200 || what.status > 599)
-    return "its status must be from 200 to 599, but is " + std::to_string(what.status);
+    return formatted("its status must be from 200 to 599, but is {}", what.status);
   if (!is_header_value(what.type))
     return "its type has a control character";
   for (int lengths = 0; const auto& [name, value] : what.headers) {

@@ -8,6 +8,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/http/http_message.hpp>
 
@@ -76,9 +77,9 @@ inline constexpr std::array unsupported_headers{
 [[nodiscard]] inline expected<void> check_write_headers(const http_request& asked) {
   for (const auto& header : asked.headers)
     if (const auto why = detail::complaint_about(header, asked); !why.empty())
-      return fail_publicly(errc::invalid_option,
-                           "the header " + understudy::detail::cut_text(header.first, 80) + ' '
-                               + why);
+      return fail_publicly(
+          errc::invalid_option,
+          formatted("the header {} {}", understudy::detail::cut_text(header.first, 80), why));
   return {};
 }
 

@@ -5,6 +5,7 @@
 /// Implements `catalog`.
 
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/machine/entry_fields.hpp>
@@ -38,8 +39,8 @@ inline void add_entries(std::vector<catalog_entry>& to, const catalog_entry& com
       continue;
     auto made = common;
     made.name += name;
-    for (int rank = 2; std::ranges::count(to, made.name, &catalog_entry::name) > 0; ++rank)
-      made.name = common.name + name + '_' + std::to_string(rank);
+    for (int rank = 2; std::ranges::contains(to, made.name, &catalog_entry::name); ++rank)
+      made.name = formatted("{}{}_{}", common.name, name, rank);
     made.tag = tag;
     made.type = row.type;
     made.since = std::max(common.since, row.since);
@@ -100,7 +101,7 @@ inline void add_member(catalog& to, const understudy::detail::member_row& member
   using sort = catalog_entry::sort;
   auto name = member.tag ? wire::detail::plain_name(*member.tag) : "";
   while (!names.insert(name).second)
-    name += '_' + std::to_string(member.number);
+    name += formatted("_{}", member.number);
   if (!member.requests)
     return;
   const auto prefix = name.empty() ? name : name + '.';
@@ -175,9 +176,9 @@ UNDERSTUDY_SEAM expected<catalog_entry> catalog::find(std::string_view name) con
     if (hint.empty() && one.substr(one.find_last_of("./") + 1) == name)
       hint = "; did you mean " + one + '?';
   return fail_publicly(errc::invalid_option,
-                       "the service describes no request '"
-                           + std::string{understudy::detail::cut_text(name, 80)} + "'"
-                           + (hint.empty() ? "; nodectl api lists those of admin.api" : hint));
+                       formatted("the service describes no request '{}'{}",
+                                 understudy::detail::cut_text(name, 80),
+                                 hint.empty() ? "; nodectl api lists those of admin.api" : hint));
 }
 
 UNDERSTUDY_SEAM expected<std::vector<catalog_entry>>
@@ -195,7 +196,7 @@ catalog::offer(const std::vector<std::string>& names) const {
       return refusal("'" + name
                      + "' is a request of mailboxes, which reaches all actors; offer messages such "
                        "as order/cancel");
-    if (std::ranges::count(offered, found->name, &catalog_entry::name) > 0)
+    if (std::ranges::contains(offered, found->name, &catalog_entry::name))
       return refusal("'" + found->name + "' is listed twice");
     found->is_offered = true;
     offered.push_back(std::move(*found));

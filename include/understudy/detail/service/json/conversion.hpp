@@ -5,6 +5,7 @@
 /// The rules that both directions of the converter and the schemas share.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/description.hpp>
 #include <understudy/detail/service/json/numbers.hpp>
 
@@ -32,8 +33,8 @@ struct conversion_failure {
 inline void check_converted_size(std::size_t size) {
   if (size > converted_bytes_max)
     throw conversion_failure{
-        public_failure(errc::too_large, "the converted value has more than "
-                                            + std::to_string(converted_bytes_max) + " bytes")};
+        public_failure(errc::too_large, formatted("the converted value has more than {} bytes",
+                                                  converted_bytes_max))};
 }
 
 /// Returns true if an optional has its value in an array, because that value can be null too.

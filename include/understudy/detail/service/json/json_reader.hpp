@@ -5,6 +5,7 @@
 /// Checks a JSON tree against a description, and encodes it.
 
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/conversion.hpp>
@@ -54,8 +55,10 @@ private:
     check_converted_size(to_.size());
     if (++values_ > values_max_)
       throw conversion_failure{public_failure(
-          errc::too_large, "with the initial values of its missing fields, the body has more than "
-                               + std::to_string(values_max_) + " values")};
+          errc::too_large,
+          formatted(
+              "with the initial values of its missing fields, the body has more than {} values",
+              values_max_))};
     const auto& type = part.resolved();
     type.codes ? coded_enum(type, given) : content(type, given);
   }
@@ -141,14 +144,14 @@ private:
     const auto range = " from " + integer_text(smallest_of(type), unit) + " to "
                        + integer_text(largest_of(type), unit);
     if (type.unit)
-      return "a number of seconds, in steps of " + integer_text(1, unit) + range;
+      return formatted("a number of seconds, in steps of {}{}", integer_text(1, unit), range);
     return names.empty() ? "an integer" + range : names;
   }
 
   template <class Real> void real(const description& type, const json_tree& given) {
     const auto number = parse_real<Real>(given.text, type.unit.value_or(time_unit{}));
     if (!number)
-      refuse_value(given, "a number that fits " + std::to_string(8 * sizeof(Real)) + " bits");
+      refuse_value(given, formatted("a number that fits {} bits", 8 * sizeof(Real)));
     write(*number);
   }
 
@@ -168,13 +171,11 @@ private:
     if (type.form == form::list)
       to_.write_size(given.items.size());
     else if (given.items.size() != count)
-      refuse("must have " + std::to_string(count) + " items, but has "
-             + std::to_string(given.items.size()));
+      refuse(formatted("must have {} items, but has {}", count, given.items.size()));
     auto part = type.parts.begin();
     for (const auto i : order_of_items(type, given, is_coded_)) {
       const auto before = to_.size();
-      value_at('[' + std::to_string(i) + ']', type.form == form::tuple ? *part++ : *part,
-               given.items[i]);
+      value_at(formatted("[{}]", i), type.form == form::tuple ? *part++ : *part, given.items[i]);
       if (type.form == form::list && to_.size() == before) // each element takes a byte
         write(false);
     }
@@ -328,7 +329,8 @@ private:
   }
 
   [[noreturn]] void refuse_value(const json_tree& given, const std::string& wanted) const {
-    refuse("must be " + wanted + ", but is " + understudy::detail::cut_text(given.dump(), 80));
+    refuse(
+        formatted("must be {}, but is {}", wanted, understudy::detail::cut_text(given.dump(), 80)));
   }
 
   [[noreturn]] void refuse(const std::string& why) const {

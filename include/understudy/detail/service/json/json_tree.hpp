@@ -6,6 +6,7 @@
 /// time in nanoseconds.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/hex.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 
@@ -134,8 +135,8 @@ private:
   if (nlohmann::json::sax_parse(text, &builder))
     return builder.take();
   if (builder.is_too_deep())
-    return fail_publicly(errc::too_large, "values are nested more than "
-                                              + std::to_string(json_depth_max) + " levels deep");
+    return fail_publicly(errc::too_large,
+                         formatted("values are nested more than {} levels deep", json_depth_max));
   return fail_publicly(errc::undecodable, "the text is not JSON");
 }
 

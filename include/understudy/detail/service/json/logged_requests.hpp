@@ -5,6 +5,7 @@
 /// Names the command of a log entry, and the messages and commands that it carries.
 
 #include <understudy/core/bytes.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/named/mailboxes/command_part.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
@@ -137,7 +138,7 @@ private:
     else if (of.is == sort::stored || of.is == sort::replaced)
       all = state_json(kind, of.body, of.version);
     if (of.entries > 0)
-      add_to_list(all, "\"entries\":" + std::to_string(of.entries));
+      add_to_list(all, formatted("\"entries\":{}", of.entries));
     return "\"fields\":{" + all + '}';
   }
 

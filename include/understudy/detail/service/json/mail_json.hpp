@@ -4,6 +4,7 @@
 /// \file
 /// Replaces the encoded states and messages in a reply of `mailboxes` with their fields.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
@@ -47,8 +48,8 @@ using understudy::detail::map_entry;
       own && own->types->struct_since <= version)
     if (auto field = json_field("state", *own->state, with_entries(*own, data, page).view()))
       return !kind->previous ? std::move(*field)
-                             : *field + ",\"state_version\":" + std::to_string(version)
-                                   + ",\"is_previous\":" + (own == kind ? "false" : "true");
+                             : formatted("{},\"state_version\":{},\"is_previous\":{}", *field,
+                                         version, own == kind ? "false" : "true");
   return bytes_field("state_bytes", to_base64(data.text()));
 }
 

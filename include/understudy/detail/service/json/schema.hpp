@@ -4,6 +4,7 @@
 /// \file
 /// Presents the JSON of a described type: as a short text, and as a schema of OpenAPI 3.0.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/body_types.hpp>
 #include <understudy/detail/service/json/conversion.hpp>
 
@@ -40,7 +41,7 @@ namespace understudy::web::detail {
   case form::tuple:
     return '[' + parts + ']';
   case form::array:
-    return '[' + std::to_string(type.size) + " of " + parts + ']';
+    return formatted("[{} of {}]", type.size, parts);
   case form::list:
     return '[' + parts + ", ...]";
   case form::dictionary:
@@ -52,7 +53,7 @@ namespace understudy::web::detail {
   case form::recursive:
     return wire::detail::plain_name(*type.type);
   case form::real:
-    return 'f' + std::to_string(8 * type.size);
+    return formatted("f{}", 8 * type.size);
   default:
     return (type.form == form::signed_integer ? 'i' : 'u') + std::to_string(8 * type.size);
   }
@@ -69,7 +70,7 @@ public:
     if (!type.recurs)
       return content_of(type);
     const auto [known, is_new] = names_.try_emplace(
-        &type, wire::detail::plain_name(*type.type) + '_' + std::to_string(names_.size()));
+        &type, formatted("{}_{}", wire::detail::plain_name(*type.type), names_.size()));
     if (is_new)
       components[known->second] = content_of(type);
     return {{"allOf", json::array({json{{"$ref", "#/components/schemas/" + known->second}}})}};

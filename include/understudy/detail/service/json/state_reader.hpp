@@ -8,6 +8,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/base/machine/entry_fields.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
@@ -44,7 +45,7 @@ public:
         check(next->parts.back(), item, path + '.' + item.name);
       else
         check(type.form == form::tuple ? *next++ : *next, item,
-              path + '[' + std::to_string(position++) + ']');
+              formatted("{}[{}]", path, position++));
   }
 
 private:

@@ -30,7 +30,7 @@ namespace understudy::web::detail {
 
 [[nodiscard]] inline bool is_among(std::string_view name,
                                    std::initializer_list<std::string_view> all) {
-  return std::ranges::count(all, name) > 0;
+  return std::ranges::contains(all, name);
 }
 
 /// Returns true if a request of a queue or of topics has the same bytes and reply with each

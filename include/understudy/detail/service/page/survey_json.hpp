@@ -56,7 +56,7 @@ using json = nlohmann::ordered_json;
   return {{"id", std::to_string(m.id.value)},
           {"name", name_among(all.own.members, m.id)},
           {"role", to_string(role_of(m, all))},
-          {"votes", std::ranges::count(all.own.voters, m.id) > 0},
+          {"votes", std::ranges::contains(all.own.voters, m.id)},
           {"rank", m.rank},
           {"zone", m.zone},
           {"pinned", m.pinned},

@@ -4,6 +4,7 @@
 /// \file
 /// Implements `admin_port`.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/file_budget.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/result_slot.hpp>
@@ -84,10 +85,9 @@ struct admin_port::parts {
       limits.path_bytes_max = std::max(limits.path_bytes_max, actor_path_max);
     limits.descriptor_end = std::min(limits.descriptor_end, budget.end_for_callers());
     if (limits.connections_max < options.probe_limits.connections_max)
-      options.log.line(
-          web::level::info, "http_connections_lowered",
-          {{"connections", std::to_string(limits.connections_max)},
-           {"detail", "the process can open only " + std::to_string(budget.files) + " files"}});
+      options.log.line(web::level::info, "http_connections_lowered",
+                       {{"connections", std::to_string(limits.connections_max)},
+                        {"detail", formatted("the process can open only {} files", budget.files)}});
     return probes.bind(loop, options.probes, limits, options.host).and_then([&] {
       return admin.bind(loop, options.listen, admin_limits.for_descriptors(budget.files / 16),
                         options.host);
@@ -266,7 +266,7 @@ UNDERSTUDY_SEAM void admin_port::serve_body(std::shared_ptr<const node_body> of,
       const auto why = port->secrets.token_problem();
       to.invalid_token_files.emplace_back(name, !why.empty());
       if (!why.empty())
-        to.token_problem = "its " + std::string{name} + " port refuses tokens: " + why;
+        to.token_problem = formatted("its {} port refuses tokens: {}", name, why);
     }
   };
   const web::route_context in{std::move(of), all.loop,         all.probes.counters,
@@ -288,11 +288,11 @@ UNDERSTUDY_SEAM void admin_port::route(std::string method, std::string path,
     const auto& all = parts_->options;
     if (!options.checks_callers && parts_->probes.guard().is_exposed
         && all.probe_access.token_file.empty()) {
-      all.log.line(
-          web::level::error, "can_not_start",
-          {{"detail", "the route " + path + " would be open to other hosts at " + all.probes
-                          + "; set --http-token-file, or checks_callers if the handler "
-                            "authenticates its callers (--insecure admits all peers)"}});
+      all.log.line(web::level::error, "can_not_start",
+                   {{"detail", formatted("the route {} would be open to other hosts at {}; set "
+                                         "--http-token-file, or checks_callers if the handler "
+                                         "authenticates its callers (--insecure admits all peers)",
+                                         path, all.probes)}});
       if (all.on_failure)
         all.on_failure();
     } else if (parts_->served)

@@ -4,6 +4,7 @@
 /// \file
 /// A handle for the calls of a node that do not depend on its state machine.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/json/service_description.hpp>
 #include <understudy/node.hpp>
 
@@ -29,8 +30,9 @@ namespace detail {
       || *outline.machine == *api.machine)
     return {};
   using understudy::detail::readable_name;
-  return fail(errc::invalid_option, "admin.api describes " + readable_name(*api.machine)
-                                        + ", but the node runs " + readable_name(*outline.machine));
+  return fail(errc::invalid_option,
+              formatted("admin.api describes {}, but the node runs {}", readable_name(*api.machine),
+                        readable_name(*outline.machine)));
 }
 
 } // namespace detail

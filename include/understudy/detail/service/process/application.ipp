@@ -5,6 +5,7 @@
 /// Implements `run_service` and `start_service`. Reads the command line, and verifies a backup or
 /// runs the process.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 #include <understudy/detail/base/core/tools/thread_room.hpp>
@@ -94,9 +95,10 @@ UNDERSTUDY_SEAM void kept_metrics::append_to(std::vector<metric>& all) {
     options.admin.api = what.outline;
   for (const auto& accepted : {options.node.accept_types, options.node.accept_replay})
     if (!accepted.empty() && !names_this_build(accepted))
-      web::event_log{options.log_level}.warn("option_doubtful",
-                                             "the node accepts nothing for the build " + accepted
-                                                 + ", because this build is " + build_digest());
+      web::event_log{options.log_level}.warn(
+          "option_doubtful",
+          formatted("the node accepts nothing for the build {}, because this build is {}", accepted,
+                    build_digest()));
   for (const auto& line : wire::detail::unsupported_types())
     web::event_log{options.log_level}.warn("unsupported_type", line);
   options.admin.metrics = [own = options.admin.metrics, kept = what.metrics] {

@@ -5,6 +5,7 @@
 /// Checks the files of a service for `--check-config`. It opens no port and locks no directory, so
 /// it can run beside the node.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/runtime/transport/dialer.hpp>
@@ -102,7 +103,7 @@ namespace understudy::detail {
   for (auto one = addresses.begin(); one != addresses.end(); ++one)
     for (const auto& [name, address] : std::span{addresses.begin(), one})
       if (collide(address, one->second))
-        found.push_back(one->first + ' ' + one->second + " has the same port as " + name);
+        found.push_back(formatted("{} {} has the same port as {}", one->first, one->second, name));
   if (tcp.certificates)
     add("--certificate: ", complaint_about_certificate(tcp, node));
   const auto& data = node.directory;

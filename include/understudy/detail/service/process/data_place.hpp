@@ -7,6 +7,7 @@
 /// A service with only loopback ports is a first try or a test, so it needs no option for either.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/cluster/storage/service_mark.hpp>
 #include <understudy/detail/service/http/port_checks.hpp>
@@ -35,16 +36,17 @@ namespace understudy::detail {
   const auto memory = o.directory_option.starts_with("--") ? "--in-memory" : "understudy.in-memory";
   const bool is_durable = !o.node.directory.empty() || o.node.store;
   if (o.in_memory && is_durable)
-    return fail(errc::invalid_option,
-                o.directory_option + " and " + memory + " are both set; remove one of them");
+    return fail(errc::invalid_option, formatted("{} and {} are both set; remove one of them",
+                                                o.directory_option, memory));
   if (o.in_memory && (!o.recover.empty() || o.node.recover))
-    return fail(errc::invalid_option, std::string{"the recovered data would end with the process; "}
-                                          + "replace " + memory + " with " + o.directory_option);
+    return fail(errc::invalid_option,
+                formatted("the recovered data would end with the process; replace {} with {}",
+                          memory, o.directory_option));
   if (!o.in_memory && !is_durable && is_beyond_loopback(o))
-    return fail(errc::invalid_option, "a node with a port beyond loopback needs "
-                                          + o.directory_option
-                                          + " with a directory on a volume, or " + memory
-                                          + " if its data may end with the process");
+    return fail(errc::invalid_option,
+                formatted("a node with a port beyond loopback needs {} with a directory on a "
+                          "volume, or {} if its data may end with the process",
+                          o.directory_option, memory));
   return {};
 }
 
@@ -82,12 +84,13 @@ complete_data_place(service_options& o, const std::function<std::string()>& serv
       && !std::filesystem::exists(o.node.directory, why))
     if (const auto unused = unused_neighbor(o.node.directory, service()); !unused.empty())
       return fail(errc::invalid_option,
-                  "this node would start empty in " + o.node.directory + ", although "
-                      + unused.string() + " has data of this service. To use that data, set "
-                      + o.directory_option + " to it. For a new node, create " + o.node.directory);
+                  formatted("this node would start empty in {}, although {} has data of this "
+                            "service. To use that data, set {} to it. For a new node, create {}",
+                            o.node.directory, unused.string(), o.directory_option,
+                            o.node.directory));
   if (std::filesystem::create_directory(o.node.directory, why); why)
-    return fail(errc::storage_failed, "cannot create " + o.node.directory + ": " + why.message()
-                                          + "; set " + o.directory_option);
+    return fail(errc::storage_failed, formatted("cannot create {}: {}; set {}", o.node.directory,
+                                                why.message(), o.directory_option));
   web::event_log{o.log_level}.line(
       web::level::info, "default_directory",
       {{"data", o.node.directory}, {"detail", o.directory_option + " chooses another one"}});

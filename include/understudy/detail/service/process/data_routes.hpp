@@ -4,6 +4,7 @@
 /// \file
 /// Serves the routes of the admin port that show and change the data of any service.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/admin/admin_api.hpp>
 #include <understudy/detail/service/json/catalog.hpp>
 #include <understudy/detail/service/json/mail_json.hpp>
@@ -104,8 +105,7 @@ public:
               const http_reply& reply) const {
     const auto found = std::ranges::find(all_.streams, member, &catalog_entry::member);
     if (found == all_.streams.end())
-      return reply(
-          error_answer("internal", "the member " + std::to_string(member) + " has no topics"));
+      return reply(error_answer("internal", formatted("the member {} has no topics", member)));
     auto entry = *found;
     entry.is_offered = true;
     node_.stream(entry, topics, asked, reply);
@@ -178,7 +178,7 @@ private:
     if (!entry->encode(asked.body))
       return true;
     if (const auto request = entry->logged_as(rest_of(asked)); entry->structure != "mailboxes")
-      log(request, std::to_string(asked.body.size()) + " bytes");
+      log(request, formatted("{} bytes", asked.body.size()));
     else if (entry->name.ends_with("_many"))
       log_list(request, asked.body);
     else
@@ -254,7 +254,7 @@ private:
     if (!state)
       return reply(error_answer(state.error(), may_be_retry(asked)));
     // The state may have secrets, or data that must be erasable.
-    log("set-state", rest_of(asked) + ", " + std::to_string(asked.body.size()) + " bytes");
+    log("set-state", formatted("{}, {} bytes", rest_of(asked), asked.body.size()));
     const bool has_entries = !state->kept.empty()
                              || (!state->entries.empty() && admin_.status().protocol_version >= 13);
     ask_mailboxes(has_entries ? "set_entries" : "set_state", fields,
@@ -383,7 +383,7 @@ private:
     if (!entry)
       return reply(error_answer(entry.error()));
     std::erase_if(asked.query, [&](const name_value& one) {
-      return one.first == "member" || std::ranges::count(texts, one.first, &name_value::first) > 0;
+      return one.first == "member" || std::ranges::contains(texts, one.first, &name_value::first);
     });
     for (const auto& [name, text] : texts)
       add_to_list(json, bytes_field(name, text));

@@ -4,6 +4,7 @@
 /// \file
 /// Sends HTTP requests with JSON bodies to a node, as commands, queries and messages.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/call_parameters.hpp>
 #include <understudy/detail/service/http/entity_tags.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
@@ -261,7 +262,7 @@ private:
         return reply(to.refusal(got.error()));
       auto response = got->body ? with_age(to.success(*got->body), got->age, how.consistency)
                                 : http_answer{.status = 304, .type = {}};
-      response.headers.emplace_back("ETag", '"' + std::to_string(got->tag) + '"');
+      response.headers.emplace_back("ETag", formatted("\"{}\"", got->tag));
       reply(with_index(std::move(response), got->index));
     };
     const auto what = understudy::detail::query_for(made.data, how);

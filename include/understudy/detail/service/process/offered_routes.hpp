@@ -5,6 +5,7 @@
 /// Serves the requests of `admin_options::offers` on the second port, and their OpenAPI document.
 
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/http_routes.hpp>
 #include <understudy/detail/service/http/openapi.hpp>
 #include <understudy/detail/service/http/session_routes.hpp>
@@ -29,7 +30,7 @@ public:
       if (!one.is_retired)
         routes_.push_back(one.is == sort::stream ? stream_route_of(one) : route_of(one));
     const catalog_entry* const none = nullptr;
-    if (std::ranges::count(offers_, sort::command, &catalog_entry::is) > 0)
+    if (std::ranges::contains(offers_, sort::command, &catalog_entry::is))
       routes_.insert(routes_.end(),
                      {http_sessions::opening_route(none), http_sessions::keeping_route(none),
                       http_sessions::closing_route(none)});
@@ -183,8 +184,8 @@ private:
       const auto* offer = offer_of(value);
       const auto label = "the topic '" + understudy::detail::cut_text(value, 80) + "' ";
       if (!offer)
-        return reply(error_answer("no_such_route",
-                                  label + "is not offered" + (is_list(value) ? list_hint : "")));
+        return reply(error_answer("no_such_route", formatted("{}is not offered{}", label,
+                                                             is_list(value) ? list_hint : "")));
       if (offer->serve->member != entry.member)
         return reply(
             error_answer("invalid_option", label + "is in another member: open a second stream"));
@@ -220,9 +221,10 @@ private:
     doubts.pop_back();
     node.check_topic(entry.member, doubt.first, [=, &node, &entry](bool is_missing) {
       if (is_missing)
-        return reply(error_answer("invalid_option",
-                                  "the topic '" + understudy::detail::cut_text(doubt.first, 80)
-                                      + "' does not exist" + doubt.second));
+        return reply(
+            error_answer("invalid_option",
+                         formatted("the topic '{}' does not exist{}",
+                                   understudy::detail::cut_text(doubt.first, 80), doubt.second)));
       open(node, entry, topics, doubts, asked, reply);
     });
   }
@@ -233,7 +235,7 @@ private:
 
   void doubt_pattern(const std::string& topic, std::vector<name_value>& doubts) const {
     if (topic.ends_with('*')
-        && std::ranges::count(offers_, std::string{topics_path} + topic, &catalog_entry::name) > 0)
+        && std::ranges::contains(offers_, std::string{topics_path} + topic, &catalog_entry::name))
       doubts.emplace_back(topic,
                           "; a stream takes no pattern, so name each topic: A?also=B&also=C");
   }

@@ -8,6 +8,7 @@
 /// The decision depends only on the directory. The backup may have been deleted since the first
 /// start, or replaced with a backup of the restored cluster.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
 #include <understudy/detail/cluster/storage/retired_files.hpp>
@@ -70,12 +71,14 @@ namespace detail {
   const auto advice = "set " + o.directory_option + " to an empty directory";
   if (index->value != 0) {
     if (*index < log_index{recovery_jump_min}) // a restore skips all lower indexes
-      return fail(errc::cluster_mismatch, node.directory + " contains the data of a cluster, which "
-                                              + o.restore_option + " never replaces; " + advice
-                                              + ", or remove " + o.restore_option);
-    log.warn("restore_skipped", "the node ignores " + o.restore
-                                    + " and resumes the restored cluster in " + node.directory
-                                    + "; to restore again, " + advice);
+      return fail(
+          errc::cluster_mismatch,
+          formatted("{} contains the data of a cluster, which {} never replaces; {}, or remove {}",
+                    node.directory, o.restore_option, advice, o.restore_option));
+    log.warn("restore_skipped",
+             formatted(
+                 "the node ignores {} and resumes the restored cluster in {}; to restore again, {}",
+                 o.restore, node.directory, advice));
     return {};
   }
   if (o.restore.empty() ? o.recover.empty() : node.expect > 0)
@@ -83,10 +86,11 @@ namespace detail {
   // At the next start, the node would mistake its new data for the data of the lost cluster.
   std::error_code unknown;
   const auto& source = o.restore.empty() ? o.recover : o.restore;
-  auto left = std::filesystem::equivalent(o.recover, node.directory, unknown)
-                  ? fail(errc::invalid_option,
-                         "cannot recover " + o.recover + " into the same directory; " + advice)
-                  : open_remains(source, node.on_loading);
+  auto left
+      = std::filesystem::equivalent(o.recover, node.directory, unknown)
+            ? fail(errc::invalid_option,
+                   formatted("cannot recover {} into the same directory; {}", o.recover, advice))
+            : open_remains(source, node.on_loading);
   if (!left)
     status = exit_code::bad_options;
   return left.transform([&](remains& data) {

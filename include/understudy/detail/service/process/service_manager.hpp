@@ -8,6 +8,7 @@
 /// to write it themselves, which saves the node a library. Without the variable nothing is sent.
 
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/descriptor.hpp>
 #include <understudy/detail/base/core/tools/system_calls.hpp>
 
@@ -64,8 +65,8 @@ public:
   /// Reports that the process reloads its configuration. Send `READY=1` when it has finished.
   void tell_reloading() const {
     const auto now = std::chrono::steady_clock::now().time_since_epoch();
-    tell("RELOADING=1\nMONOTONIC_USEC="
-         + std::to_string(std::chrono::duration_cast<std::chrono::microseconds>(now).count()));
+    tell(formatted("RELOADING=1\nMONOTONIC_USEC={}",
+                   std::chrono::duration_cast<std::chrono::microseconds>(now).count()));
   }
 
   /// Sends the node's status as one human-readable line, if it has changed.
@@ -79,7 +80,7 @@ public:
   /// Extends the time limit for starting or stopping.
   void extend(interval by) const {
     const auto us = std::chrono::duration_cast<std::chrono::microseconds>(by).count();
-    tell("EXTEND_TIMEOUT_USEC=" + std::to_string(us));
+    tell(formatted("EXTEND_TIMEOUT_USEC={}", us));
   }
 
   /// Returns true if there is a service manager to report to.

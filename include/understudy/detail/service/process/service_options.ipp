@@ -72,7 +72,7 @@ public:
 
   void refuse_as_empty(const std::string& flag) {
     const auto why = spelled(flag + ": must not be empty; set its variable, or remove the option");
-    if (std::ranges::count(errors, why) == 0)
+    if (!std::ranges::contains(errors, why))
       errors.push_back(why);
   }
 

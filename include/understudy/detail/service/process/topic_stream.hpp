@@ -6,6 +6,7 @@
 
 #include <understudy/api/deferred_call.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/event_stream.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>
@@ -53,9 +54,9 @@ public:
     std::ranges::sort(names);
     names.erase(std::unique(names.begin(), names.end()), names.end());
     if (names.empty() || names.size() > topics_max)
-      return reply(error_answer("invalid_option", "a stream has 1 to " + std::to_string(topics_max)
-                                                      + " topics, but this one has "
-                                                      + std::to_string(names.size())));
+      return reply(error_answer(
+          "invalid_option",
+          formatted("a stream has 1 to {} topics, but this one has {}", topics_max, names.size())));
     auto start = start_of(names.front(), asked);
     if (!start)
       return reply(error_answer(start.error()));
@@ -104,8 +105,9 @@ private:
         = parse_number<std::uint64_t>(dash == text.npos ? "0" : text.substr(0, dash));
     const auto number = parse_number<std::uint64_t>(text.substr(dash == text.npos ? 0 : dash + 1));
     if (!cluster || !number)
-      return bad_parameter(source + " must be now, oldest, a number or the id of an event, but is '"
-                           + understudy::detail::cut_text(text, 80) + "'");
+      return bad_parameter(
+          formatted("{} must be now, oldest, a number or the id of an event, but is '{}'", source,
+                    understudy::detail::cut_text(text, 80)));
     return want{std::move(topic), topic_cursor{{*number}, {*cluster}}};
   }
 
@@ -132,7 +134,7 @@ private:
   }
 
   [[nodiscard]] static std::string id_line(const topic_cursor& at) {
-    return "id: " + std::to_string(at.cluster.value) + '-' + std::to_string(at.number.value) + '\n';
+    return formatted("id: {}-{}\n", at.cluster.value, at.number.value);
   }
 
   [[nodiscard]] static std::string data_line(const wire::detail::description* type,

@@ -8,6 +8,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/machine/typed_machine.hpp>
 #include <understudy/detail/base/wire/members.hpp>
 #include <understudy/detail/structures/combined/carrier.hpp>
@@ -69,8 +70,7 @@ template <class M> struct combination {
     if (number == wire::adopted_member)
       return fail_publicly(errc::undecodable,
                            "the request names no member of the combined machine");
-    return fail_publicly(code,
-                         "this build has no member with the number " + std::to_string(number));
+    return fail_publicly(code, formatted("this build has no member with the number {}", number));
   }
 
   template <class Tag, class R> [[nodiscard]] static bytes encode(const addressed<Tag, R>& what) {
@@ -366,9 +366,9 @@ private:
   [[nodiscard]] static expected<void> apply_carried(const entry_run& run, const bytes& marked) {
     const auto [command, must_be_met] = command_group::part::in(marked);
     if (since_in(command, run.protocol) > run.version)
-      return std::unexpected{caused_by(cause::needs_switch, errc::version_not_in_use,
-                                       "it needs a newer version of the state machine than "
-                                           + std::to_string(run.version))};
+      return std::unexpected{caused_by(
+          cause::needs_switch, errc::version_not_in_use,
+          formatted("it needs a newer version of the state machine than {}", run.version))};
     bytes report;
     expected<bytes> done;
     try {

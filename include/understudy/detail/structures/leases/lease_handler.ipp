@@ -6,6 +6,7 @@
 
 #include <understudy/api/watch_cursor.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/fresh_seed.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/runtime/api/open_endings.hpp>
@@ -110,9 +111,8 @@ private:
     if (stop.stop_requested()) {
       order->fail_wait(cancelled());
     } else if (orders_.size() >= orders_max) {
-      order->fail_wait(
-          public_failure(errc::overloaded,
-                         "this process has " + std::to_string(orders_max) + " waits and leases"));
+      order->fail_wait(public_failure(
+          errc::overloaded, formatted("this process has {} waits and leases", orders_max)));
     } else {
       const auto who = draw_id();
       if (stop.stop_possible())

@@ -6,6 +6,7 @@
 
 #include <understudy/core/machine_version.hpp>
 #include <understudy/core/refusal.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/wire/versioned.hpp>
 
 #include <cstdint>
@@ -33,9 +34,9 @@ template <wire::codable T>
     const auto reset = copy(used, older);
     if (T whole{}; reset || !copy(any_fields, whole))
       return reset.has_value();
-    throw std::logic_error{"the transaction cannot act as an old build: " + reset.error().detail
-                           + ". Set an added field in a key only if `all.version() > "
-                           + std::to_string(used) + '`'};
+    throw std::logic_error{formatted("the transaction cannot act as an old build: {}. Set an added "
+                                     "field in a key only if `all.version() > {}`",
+                                     reset.error().detail, used)};
   } catch (const wire::detail::too_deep&) {
     return false; // a caller can cause this in old builds too
   }

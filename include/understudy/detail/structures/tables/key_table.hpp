@@ -8,6 +8,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/time.hpp>
 #include <understudy/core/usage_meter.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/structures/tables/key_spelling.hpp>
 #include <understudy/structures/checks.hpp>
 #include <understudy/structures/deadline_index.hpp>
@@ -79,10 +80,9 @@ public:
       if (i->second.is_live(at.stamp))
         size += all_bytes(made.items.emplace_back(i->first, item_of(i->second)));
       if (size > list_all_bytes_max)
-        refuse("the first " + std::to_string(made.items.size()) + " keys of list_all have "
-               + std::to_string(size) + " bytes, but list_all_bytes_max is "
-               + std::to_string(list_all_bytes_max)
-               + ": ask for a smaller range, or read pages with list");
+        refuse(formatted("the first {} keys of list_all have {} bytes, but list_all_bytes_max is "
+                         "{}: ask for a smaller range, or read pages with list",
+                         made.items.size(), size, list_all_bytes_max));
     }
     return made;
   }

@@ -14,6 +14,7 @@
 /// - A confirmed cursor never falls, and passes only the events that its subscriber has received.
 /// - A busy subscriber receives no batch, and holds no page.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/base/wire/request.hpp>
 #include <understudy/detail/structures/polling/log_follower.hpp>
@@ -61,8 +62,8 @@ public:
     for (const auto& name : one.terms.further_topics)
       join(one, name);
     if (all_.size() > subscribers_max)
-      end(id, public_failure(errc::overloaded, "this process has " + std::to_string(subscribers_max)
-                                                   + " subscriptions"));
+      end(id, public_failure(errc::overloaded,
+                             formatted("this process has {} subscriptions", subscribers_max)));
   }
 
   /// Reports that a subscriber is done with its batch.
@@ -157,10 +158,9 @@ private:
     UNDERSTUDY_ASSERT(is_new, "a subscriber has one source in a topic");
     one.sources.push_back({in, one.terms.start.after});
     if (name.empty() || name.size() > topic_name_bytes_max)
-      end(one.id,
-          public_failure(errc::rejected, "the topic's name has " + std::to_string(name.size())
-                                             + " bytes, but must have 1 to "
-                                             + std::to_string(topic_name_bytes_max)));
+      end(one.id, public_failure(errc::rejected,
+                                 formatted("the topic's name has {} bytes, but must have 1 to {}",
+                                           name.size(), topic_name_bytes_max)));
   }
 
   void serve(subscriber& one, instant now) {
@@ -450,13 +450,13 @@ private:
                                     const topic_cursor& newest) {
     const auto number = std::to_string(at.number.value);
     const auto why = at.cluster && at.cluster != newest.cluster
-                         ? "the cursor is of cluster " + std::to_string(at.cluster.value)
-                               + ", but this is cluster " + std::to_string(newest.cluster.value)
+                         ? formatted("the cursor is of cluster {}, but this is cluster {}",
+                                     at.cluster.value, newest.cluster.value)
                      : at.number > newest.number
                          ? "this cluster has not reached the number " + number
                          : "events after the number " + number + " may have been dropped";
     return public_failure(errc::history_lost,
-                          "topic '" + name + "': " + why + "; read the state again");
+                          formatted("topic '{}': {}; read the state again", name, why));
   }
 
   call_driver& driver_;

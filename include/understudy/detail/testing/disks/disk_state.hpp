@@ -38,10 +38,9 @@ public:
 
   /// Returns the total length of all unsynced writes.
   [[nodiscard]] std::uint64_t unsynced_bytes() const {
-    std::uint64_t sum = 0;
-    for (const auto& o : unsynced_)
-      sum += o.data.size();
-    return sum;
+    return std::ranges::fold_left(
+        unsynced_, std::uint64_t{0},
+        [](std::uint64_t sum, const auto& o) { return sum + o.data.size(); });
   }
 
   void perform(const disk_operation& what) {

@@ -11,6 +11,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/storage/memory_store.hpp>
 #include <understudy/storage/entry_record.hpp>
@@ -88,14 +89,13 @@ public:
     };
     constexpr auto wrong = " was never written, or is older than the last sync";
     if (!has(ballots_, certain.ballots, told.ballots, found.vote))
-      return "recover: the vote for " + std::to_string(found.vote.vote.value) + " in term "
-             + std::to_string(found.vote.term.value) + wrong;
+      return formatted("recover: the vote for {} in term {}{}", found.vote.vote.value,
+                       found.vote.term.value, wrong);
     if (!has(prints_, certain.steps, told.steps, fingerprint_of(found)))
-      return "recover: the log with " + std::to_string(found.entries.size()) + " entries"
-             + (found.entries.empty()
-                    ? ""
-                    : " up to " + std::to_string(found.entries.back().index.value))
-             + wrong;
+      return formatted(
+          "recover: the log with {} entries{}{}", found.entries.size(),
+          found.entries.empty() ? "" : " up to " + std::to_string(found.entries.back().index.value),
+          wrong);
     return {};
   }
 

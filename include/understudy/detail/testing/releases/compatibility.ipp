@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/cluster/replica/unused_fields.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
@@ -36,7 +37,7 @@
 namespace understudy::testing::releases {
 
 [[nodiscard]] inline std::string file_name_of(std::uint32_t version) {
-  return "version-" + std::to_string(version) + ".txt";
+  return formatted("version-{}.txt", version);
 }
 
 /// Returns the versions that have a file, ascending. Creates the directory if it is missing.
@@ -54,8 +55,8 @@ versions_in(const std::filesystem::path& directory) {
         found.push_back(version);
     }
   } catch (const std::filesystem::filesystem_error& e) {
-    return fail(errc::invalid_option,
-                "cannot use the directory '" + directory.string() + "': " + e.code().message());
+    return fail(errc::invalid_option, formatted("cannot use the directory '{}': {}",
+                                                directory.string(), e.code().message()));
   }
   std::ranges::sort(found);
   return found;
@@ -90,8 +91,7 @@ public:
       layouts_.push_back({protocol_key, std::to_string(protocol)});
     std::map<std::string, std::size_t> ranks;
     for (const auto& [type, request] : current.samples)
-      requests_.push_back(
-          {"sample " + type + " " + std::to_string(++ranks[type]), to_hex(request)});
+      requests_.push_back({formatted("sample {} {}", type, ++ranks[type]), to_hex(request)});
   }
 
   /// Returns one line for each difference found so far.
@@ -112,11 +112,10 @@ public:
       }
     for (const auto& own : layouts_)
       if (!own.key.starts_with("query ") && !find_line(stored, own.key))
-        differences_
-            += path_ + ": the file lacks `" + own.key + " = " + own.value
-               + (own.key.starts_with("command ") ? "`. A new command needs `since`"
-                                                  : "`. A member needs a row in `versions`")
-               + " and a new version\n";
+        differences_ += formatted(
+            "{}: the file lacks `{} = {}{} and a new version\n", path_, own.key, own.value,
+            own.key.starts_with("command ") ? "`. A new command needs `since`"
+                                            : "`. A member needs a row in `versions`");
     for (const auto& line : stored)
       if (is_sample(line) && differences_.empty()) // later samples would repeat the difference
         if (const auto why = thrown_by([&] { replay(line); }))
@@ -128,7 +127,7 @@ public:
     for (const auto& from : older) {
       release_line own{switch_prefix + std::to_string(from.first)};
       if (const auto why = thrown_by([&] { own.value = switch_from(from.first, from.second); }))
-        differences_ += path_ + ": " + own.key + ": the state machine threw: " + *why + "\n";
+        differences_ += formatted("{}: {}: the state machine threw: {}\n", path_, own.key, *why);
       else if (const auto* line = find_line(stored, own.key))
         compare(*line, "the snapshot", line->value, own.value);
       switches_.push_back(std::move(own));
@@ -233,12 +232,11 @@ private:
   void compare(const release_line& line, const std::string& what, const std::string& stored,
                const std::string& own) {
     if (stored != own)
-      report(line, what + " was `" + stored + "`, and is `" + own + "` in this build");
+      report(line, formatted("{} was `{}`, and is `{}` in this build", what, stored, own));
   }
 
   void report(const release_line& line, const std::string& what) {
-    differences_
-        += path_ + ":" + std::to_string(line.number) + ": " + line.key + ": " + what + "\n";
+    differences_ += formatted("{}:{}: {}: {}\n", path_, line.number, line.key, what);
   }
 
   const build& build_;
@@ -263,7 +261,7 @@ warn_of_update(const build& current, const std::vector<std::uint32_t>& recorded)
   const auto of_kinds = kind.common_from > 0 ? previous : std::max(current.kinds.version, 2U) - 1;
   for (const auto& one : current.kinds.types)
     for (auto& line : one.types.marked_keys(std::max(of_kinds, one.since)))
-      if (std::ranges::count(all, line) == 0)
+      if (!std::ranges::contains(all, line))
         all.push_back(std::move(line));
   for (const auto& line : all)
     std::fprintf(stderr, "understudy: %s\n", line.c_str());
@@ -318,17 +316,18 @@ UNDERSTUDY_SEAM expected<compatibility> check(const std::filesystem::path& direc
       newest.check_file(*stored);
       newest_lines = std::move(*stored);
     } else {
-      differences += path_of(version) + ": " + counter + " is only " + std::to_string(known) + "\n";
+      differences += formatted("{}: {} is only {}\n", path_of(version), counter, known);
     }
   }
   newest.check_switches(snapshots, newest_lines);
   differences += newest.differences() + kinds.differences();
   if (!differences.empty())
     return fail(errc::version_unsupported,
-                differences + "Undo the change, or raise " + counter + " and use added_in or since"
-                    + (current.advice && !versions->empty()
-                           ? current.advice(differences, versions->back())
-                           : ""));
+                formatted("{}Undo the change, or raise {} and use added_in or since{}", differences,
+                          counter,
+                          current.advice && !versions->empty()
+                              ? current.advice(differences, versions->back())
+                              : ""));
   const auto before = newest_lines.size();
   newest.extend(newest_lines);
   if (!newest.differences().empty())

@@ -4,6 +4,7 @@
 /// \file
 /// Visits the requests of a state machine, or of a kind of named actors.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/machine.hpp>
 
 #include <cstddef>
@@ -16,7 +17,7 @@ struct request_place {
   std::size_t number; ///< in that list, from 1
 
   /// Returns a text such as `query 2`.
-  [[nodiscard]] std::string text() const { return list + " " + std::to_string(number); }
+  [[nodiscard]] std::string text() const { return formatted("{} {}", list, number); }
 };
 
 /// Calls `visit(R{}, place)` for each command or message of `T`, and then for each query.

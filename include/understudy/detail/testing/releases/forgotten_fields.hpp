@@ -5,6 +5,7 @@
 /// Finds the fields that `serialize` leaves out, in all types of a state machine or a kind.
 
 #include <understudy/core/type_list.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>
 #include <understudy/detail/base/wire/describe.hpp>
@@ -66,7 +67,7 @@ private:
     for (const auto& field : of.omitted)
       if (const auto type = understudy::detail::readable_name(*of.type);
           !type.starts_with("understudy::"))
-        lines_.insert(type + ": serialize leaves out the field `" + field + "`");
+        lines_.insert(formatted("{}: serialize leaves out the field `{}`", type, field));
     for (const auto& part : of.parts)
       collect(part);
   }

@@ -7,6 +7,7 @@
 /// Kinds count their own versions. So a key names that version, as in `kinds 2: state of cart`,
 /// and its line may be in any file. Samples and choices are equal in all versions.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/description.hpp>
 #include <understudy/detail/base/wire/layout.hpp>
@@ -123,7 +124,7 @@ inline void add_positions(const wire::detail::build_types& of, release_lines& to
 /// Returns the label for the samples and choices of one struct, such as `cart` or `cart since 2`.
 template <class K> [[nodiscard]] std::string struct_label() {
   return std::string{K::kind_name}
-         + (understudy::detail::replaces_struct<K> ? " since " + std::to_string(since_of<K>) : "");
+         + (understudy::detail::replaces_struct<K> ? formatted(" since {}", since_of<K>) : "");
 }
 
 /// Adds the choices of `K`, and its initial state. An actor in that state may have stored nothing.
@@ -165,7 +166,7 @@ void add_kind_sample([[maybe_unused]] const T& sample, release_lines& to) {
       = [&to](const std::string& type, const bytes& data, std::string_view of = K::kind_name) {
           std::string key;
           for (std::size_t rank = 1; key.empty() || find_line(to, key); ++rank)
-            key = kind_key("sample", type + " " + std::to_string(rank), of);
+            key = kind_key("sample", formatted("{} {}", type, rank), of);
           to.push_back({key, to_hex(data)});
         };
   if constexpr (previous_of<T, K>) {

@@ -5,6 +5,7 @@
 /// Compares the kinds of a build, and the positions of its fields, with their lines in the files of
 /// all releases.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/named/mailboxes/struct_checks.hpp>
 #include <understudy/detail/testing/releases/kind_lines.hpp>
 #include <understudy/detail/testing/releases/release_file.hpp>
@@ -27,8 +28,7 @@ public:
       if (records_kind(line) || records_position(line)) {
         keys_.insert(line.key);
         if (const auto why = difference_in(path, line); !why.empty())
-          differences_
-              += path + ":" + std::to_string(line.number) + ": " + line.key + ": " + why + "\n";
+          differences_ += formatted("{}:{}: {}: {}\n", path, line.number, line.key, why);
       }
   }
 
@@ -38,8 +38,9 @@ public:
     for (const auto& [version, recorded] : versions_)
       for (const auto& own : recorded.layouts)
         if (!keys_.contains(own.key) && !records_query(own))
-          all += recorded.path + ": the file lacks `" + own.key + " = " + own.value
-                 + "`. A new kind or message needs `since`, and a new version\n";
+          all += formatted("{}: the file lacks `{} = {}`. A new kind or message needs `since`, and "
+                           "a new version\n",
+                           recorded.path, own.key, own.value);
     for (const auto& one : build_.types)
       if (const auto good = check_previous(one); !good)
         all += good.error().detail + "\n";
@@ -82,7 +83,7 @@ private:
     const auto compare = [&](const std::string& what, const std::string& own) {
       return own == line.value
                  ? ""
-                 : what + " was `" + line.value + "`, and is `" + own + "` in this build";
+                 : formatted("{} was `{}`, and is `{}` in this build", what, line.value, own);
     };
     std::uint32_t version = 0;
     std::from_chars(line.key.data() + kinds_prefix.size(), line.key.data() + line.key.size(),
@@ -92,7 +93,7 @@ private:
       return own ? compare("the encoding", own->value) : "";
     }
     if (version > build_.version)
-      return "this build has only version " + std::to_string(build_.version);
+      return formatted("this build has only version {}", build_.version);
     if (is_unused(line, version))
       return {};
     if (!versions_.contains(version))

@@ -8,6 +8,7 @@
 /// layouts carry their rank in the declaration, so that a swap in `serialize` changes the text. An
 /// added field carries its version and its initial value.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/service_name.hpp>
 #include <understudy/detail/base/wire/describe.hpp>
 #include <understudy/detail/testing/releases/hex.hpp>
@@ -36,9 +37,9 @@ private:
   [[nodiscard]] static std::string text_of(const description& type) {
     auto text = form_of(type);
     if (type.unit)
-      text += " of " + std::to_string(type.unit->num) + "/" + std::to_string(type.unit->den) + " s";
+      text += formatted(" of {}/{} s", type.unit->num, type.unit->den);
     if (type.since > 1)
-      text += " added in " + std::to_string(type.since) + " as " + to_hex(type.initial);
+      text += formatted(" added in {} as {}", type.since, to_hex(type.initial));
     return text;
   }
 
@@ -71,7 +72,7 @@ private:
     case form::tuple:
       return "{" + parts_of(type) + "}";
     case form::array:
-      return std::to_string(type.size) + " of " + parts_of(type);
+      return formatted("{} of {}", type.size, parts_of(type));
     case form::list:
     case form::dictionary:
       return "[" + parts_of(type) + "]";
@@ -93,7 +94,7 @@ private:
   [[nodiscard]] static std::string parts_of(const description& whole) {
     std::vector<std::pair<std::string, std::optional<std::size_t>>> parts;
     if (whole.class_version)
-      parts.emplace_back("class version " + std::to_string(*whole.class_version), std::nullopt);
+      parts.emplace_back(formatted("class version {}", *whole.class_version), std::nullopt);
     for (const auto& part : whole.parts)
       parts.emplace_back(text_of(part), part.offset);
     std::string text;
@@ -105,7 +106,7 @@ private:
           ++alike;
           rank += std::size_t{other.second < one.second};
         }
-      text += ", " + one.first + (alike > 1 ? "#" + std::to_string(rank) : "");
+      text += ", " + one.first + (alike > 1 ? formatted("#{}", rank) : "");
     }
     return text.erase(0, 2);
   }

@@ -6,6 +6,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/text_file.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -54,14 +55,14 @@ using release_lines = std::vector<release_line>;
     const auto line = single_spaced(take_line(rest));
     if (line.empty() || line.starts_with('#'))
       continue;
-    const auto location = path + ":" + std::to_string(number) + ": ";
+    const auto location = formatted("{}:{}: ", path, number);
     const auto equals = line.find('=');
     if (equals == std::string::npos)
       return fail(errc::undecodable,
                   location + "expected `key = value`, found " + line.substr(0, 40));
     auto key = single_spaced(line.substr(0, equals));
     if (find_line(lines, key))
-      return fail(errc::undecodable, location + "`" + key + "` occurs twice");
+      return fail(errc::undecodable, formatted("{}`{}` occurs twice", location, key));
     lines.push_back({std::move(key), single_spaced(line.substr(equals + 1)), number});
   }
   return lines;

@@ -11,6 +11,7 @@
 #include <understudy/core/digest.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/entry_content.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 #include <understudy/wire/codec.hpp>
@@ -192,7 +193,7 @@ public:
   void led(term_number term, member_id who) {
     const auto [known, first] = leaders_.try_emplace(term, who);
     if (!first && known->second != who)
-      throw invariant_violated{"I1", who, "a second leader in term " + std::to_string(term.value)};
+      throw invariant_violated{"I1", who, formatted("a second leader in term {}", term.value)};
   }
 
   [[nodiscard]] const std::map<term_number, member_id>& leaders() const { return leaders_; }
@@ -207,9 +208,8 @@ public:
     if (!known)
       known = digest;
     else if (*known != digest)
-      throw invariant_violated{"I4", who,
-                               "another state after entry " + std::to_string(index.value)
-                                   + " than on another node"};
+      throw invariant_violated{
+          "I4", who, formatted("another state after entry {} than on another node", index.value)};
   }
 
   /// Returns the digest of the state after entry `i`, or nothing if none was recorded.
@@ -219,7 +219,7 @@ public:
 
   /// Returns index and term as human-readable text.
   [[nodiscard]] static std::string text(log_index index, term_number term) {
-    return std::to_string(index.value) + " of term " + std::to_string(term.value);
+    return formatted("{} of term {}", index.value, term.value);
   }
 
 private:

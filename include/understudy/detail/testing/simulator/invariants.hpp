@@ -9,6 +9,7 @@
 /// node, never the conclusions that the node draws from them.
 
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/simulator/eviction_book.hpp>
 #include <understudy/detail/testing/simulator/history.hpp>
 #include <understudy/detail/testing/simulator/log_mirror.hpp>
@@ -177,9 +178,9 @@ private:
     counters_.truncations += change.truncated && !change.installed ? 1 : 0;
     counters_.installs += change.installed ? 1 : 0;
     if (change.truncated && change.kept < n.before.commit && !change.installed)
-      throw invariant_violated{"I5", o.id,
-                               "the node dropped the committed entry "
-                                   + std::to_string(change.kept.next().value)};
+      throw invariant_violated{
+          "I5", o.id,
+          formatted("the node dropped the committed entry {}", change.kept.next().value)};
     if ((change.truncated || change.installed) && n.before.leads && o.leads
         && n.before.vote.term == o.vote.term)
       throw invariant_violated{"I5b", o.id, "the leader truncated its own log"};
@@ -227,9 +228,9 @@ private:
                             && n.log.term(since) == o.vote.term;
     if (!taken_back && (since > o.commit || !own_committed))
       throw invariant_violated{"I2b", o.id,
-                               "the voters changed at entry " + std::to_string(to.index.value)
-                                   + " before entry " + std::to_string(since.value)
-                                   + " and an entry of the leader's term were committed"};
+                               formatted("the voters changed at entry {} before entry {} and an "
+                                         "entry of the leader's term were committed",
+                                         to.index.value, since.value)};
   }
 
   /// Returns true if node `id` has stored the log of leader `by` through its term's first entry.
@@ -270,9 +271,9 @@ private:
       return id == o.id ? o.vote.vote == o.id : home.votes.has(id, o.id, o.vote.term);
     };
     if (!quorum_among(in, voted))
-      throw invariant_violated{"I2", o.id,
-                               "the node leads in term " + std::to_string(o.vote.term.value)
-                                   + " without a quorum of votes"};
+      throw invariant_violated{
+          "I2", o.id,
+          formatted("the node leads in term {} without a quorum of votes", o.vote.term.value)};
     check_complete(n, o.id, home.past, home.past.committed_before(o.vote.term));
     counters_.listener_elections += detail::votes_in(in, o.id) ? 0 : 1;
   }
@@ -283,9 +284,9 @@ private:
     if (n.log.base().index > through)
       return;
     if (n.log.chain(through) != past.committed_chain(through))
-      throw invariant_violated{"I3", who,
-                               "the leader lacks the committed entry "
-                                   + std::to_string(through.value) + " or an earlier one"};
+      throw invariant_violated{
+          "I3", who,
+          formatted("the leader lacks the committed entry {} or an earlier one", through.value)};
   }
 
   void check_commit(const node_record& n, const observation& o, cluster_record& home) {
@@ -295,9 +296,10 @@ private:
     const bool leads = o.leads || n.before.leads;
     if (o.commit > past.committed_through()) {
       if (!leads)
-        throw invariant_violated{"I11", o.id,
-                                 "entry " + std::to_string(o.commit.value)
-                                     + " counts as committed, but no leader has committed it"};
+        throw invariant_violated{
+            "I11", o.id,
+            formatted("entry {} counts as committed, but no leader has committed it",
+                      o.commit.value)};
       // A leader may learn of earlier commits by a pull. Its own commit must end in its own term.
       if (n.before.leads && o.leads && n.log.term(o.commit) != o.vote.term)
         throw invariant_violated{
@@ -309,8 +311,8 @@ private:
     if (!known || *known != past.committed_chain(o.commit))
       throw invariant_violated{
           "I5", o.id,
-          "entry " + std::to_string(o.commit.value)
-              + " is committed here, but another node committed a different one"};
+          formatted("entry {} is committed here, but another node committed a different one",
+                    o.commit.value)};
   }
 
   /// I3b: a quorum of the configuration in force has stored the entry.
@@ -326,9 +328,9 @@ private:
     for (const auto& c : n.log.configurations())
       if (c.index > n.newest.index && quorum_among(*c.content, stored))
         return;
-    throw invariant_violated{"I3b", o.id,
-                             "entry " + std::to_string(o.commit.value)
-                                 + " counts as committed, but no quorum has stored it"};
+    throw invariant_violated{
+        "I3b", o.id,
+        formatted("entry {} counts as committed, but no quorum has stored it", o.commit.value)};
   }
 
   /// Adds the newly committed entries to the history. They must never change again.
@@ -338,9 +340,9 @@ private:
     if (first == log_index{1})
       clusters_.push_back(n.cluster);
     if (first.value > 1 && n.log.chain(first.previous()) != past.committed_chain(first.previous()))
-      throw invariant_violated{"I5", o.id,
-                               "the log differs from the committed one at entry "
-                                   + std::to_string(first.previous().value)};
+      throw invariant_violated{
+          "I5", o.id,
+          formatted("the log differs from the committed one at entry {}", first.previous().value)};
     for (auto i = first; i <= o.commit; ++i)
       past.commit(committed_entry{*n.log.term(i), *n.log.chain(i), o.vote.term});
     for (const auto& c : n.log.configurations())

@@ -4,6 +4,7 @@
 #include <understudy/core/configuration.hpp>
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/testing/simulator/history.hpp>
 #include <understudy/detail/testing/simulator/observation.hpp>
@@ -140,7 +141,7 @@ private:
   void verify_one(member_id who, const log_view& now, log_index at, history& past) const {
     if (!is_same(who, now.at(at), past))
       throw invariant_violated{
-          "I5", who, "entry " + std::to_string(at.value) + " has changed in the middle of the log"};
+          "I5", who, formatted("entry {} has changed in the middle of the log", at.value)};
   }
 
   [[nodiscard]] bool is_same(member_id who, const entry& e, history& past) const {
@@ -157,9 +158,8 @@ private:
       return;
     if (to.index <= base_.index)
       throw invariant_violated{"I13", who,
-                               "the start of the log went back from "
-                                   + std::to_string(base_.index.value) + " to "
-                                   + std::to_string(to.index.value)};
+                               formatted("the start of the log went back from {} to {}",
+                                         base_.index.value, to.index.value)};
     if (const auto known = term(to.index); known && *known == to.term) {
       base_chain_ = *chain(to.index);
       base_weight_ = weight_through(to.index);
@@ -181,8 +181,7 @@ private:
   void append(member_id who, const entry& e, log_index i, history& past) {
     if (e.index != i)
       throw invariant_violated{"I5", who,
-                               "entry " + std::to_string(e.index.value) + " is at index "
-                                   + std::to_string(i.value)};
+                               formatted("entry {} is at index {}", e.index.value, i.value)};
     if (e.term < last().term || (!empty() && e.stamp < slots_.back().stamp))
       throw invariant_violated{"I13", who,
                                "entry " + history::text(e.index, e.term)

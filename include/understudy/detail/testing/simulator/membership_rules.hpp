@@ -26,13 +26,9 @@ using complaint = std::optional<std::string>;
 
 namespace detail {
 
-[[nodiscard]] inline bool contains(const std::vector<member_id>& ids, member_id id) {
-  return std::ranges::find(ids, id) != ids.end();
-}
-
 /// Returns true if `id` votes in either half.
 [[nodiscard]] inline bool votes_in(const configuration& in, member_id id) {
-  return contains(in.voters, id) || contains(in.outgoing, id);
+  return std::ranges::contains(in.voters, id) || std::ranges::contains(in.outgoing, id);
 }
 
 [[nodiscard]] inline const member* look_up(const configuration& in, member_id id) {
@@ -54,7 +50,8 @@ namespace detail {
 /// Returns the number of voters that have announced a stop, and have no other mark or pin.
 [[nodiscard]] inline std::size_t stops_in(const configuration& in) {
   return static_cast<std::size_t>(std::ranges::count_if(in.members, [&](const member& m) {
-    return m.stopping && m.status == standing::present && !m.pinned && contains(in.voters, m.id);
+    return m.stopping && m.status == standing::present && !m.pinned
+           && std::ranges::contains(in.voters, m.id);
   }));
 }
 
@@ -79,7 +76,7 @@ namespace detail {
 /// floor.
 [[nodiscard]] inline bool has_final_stop(const configuration& in) {
   return std::ranges::any_of(in.members, [&](const member& m) {
-    return m.stopping && !m.durable && contains(in.voters, m.id);
+    return m.stopping && !m.durable && std::ranges::contains(in.voters, m.id);
   });
 }
 
@@ -91,15 +88,16 @@ namespace detail {
   const auto odd = claims % 2 == 0 && claims > 0 ? claims - 1 : claims;
   if (stops_in(in) == 0)
     return odd;
-  const auto sit = static_cast<std::size_t>(
-      std::ranges::count_if(order, [&](member_id id) { return contains(in.voters, id); }));
+  const auto sit = static_cast<std::size_t>(std::ranges::count_if(
+      order, [&](member_id id) { return std::ranges::contains(in.voters, id); }));
   return std::max(odd, std::min({claims, sit + stops_in(in), floor_of(in.rules)}));
 }
 
 /// Returns the number of voters in `zone`.
 [[nodiscard]] inline std::size_t voters_in(const configuration& in, const std::string& zone) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      in.members, [&](const member& m) { return m.zone == zone && contains(in.voters, m.id); }));
+  return static_cast<std::size_t>(std::ranges::count_if(in.members, [&](const member& m) {
+    return m.zone == zone && std::ranges::contains(in.voters, m.id);
+  }));
 }
 
 /// Returns true if the zone of `voter` has at least two voters more than the zone of `listener`.
@@ -113,9 +111,10 @@ namespace detail {
 swap_of(const configuration& from, const std::vector<member_id>& voters) {
   auto gone = from.voters;
   auto added = voters;
-  std::erase_if(gone, [&](member_id id) { return contains(voters, id); });
-  std::erase_if(added, [&](member_id id) { return contains(from.voters, id); });
-  const auto has_rank = [order = ranked(from)](member_id id) { return contains(order, id); };
+  std::erase_if(gone, [&](member_id id) { return std::ranges::contains(voters, id); });
+  std::erase_if(added, [&](member_id id) { return std::ranges::contains(from.voters, id); });
+  const auto has_rank
+      = [order = ranked(from)](member_id id) { return std::ranges::contains(order, id); };
   if (gone.size() == 1 && added.size() == 1 && has_rank(gone[0])
       && std::ranges::all_of(voters, has_rank))
     return std::pair{gone[0], added[0]};
@@ -151,7 +150,7 @@ swap_of(const configuration& from, const std::vector<member_id>& voters) {
                                           const std::vector<member_id>& voters) {
   const auto is_plain
       = [](const member& m) { return m.status == standing::present && !m.stopping; };
-  const auto votes = [&](member_id id) { return contains(from.voters, id); };
+  const auto votes = [&](member_id id) { return std::ranges::contains(from.voters, id); };
   const bool awaits_none
       = ranked(from) == from.voters && std::ranges::all_of(from.members, is_plain);
   return (awaits_none || from.rules.evict_after_ms > 10'000)
@@ -224,7 +223,7 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
   const auto seats = detail::seat_count(order, from);
   std::vector<member_id> sitting;
   for (const auto id : from.voters)
-    if (detail::contains(order, id))
+    if (std::ranges::contains(order, id))
       sitting.push_back(id);
   const auto limit = to.rules.max_voters - (to.rules.max_voters % 2 == 0 ? 1 : 0);
   const auto stops = detail::stops_in(from);
@@ -233,15 +232,15 @@ template <class Predicate> [[nodiscard]] bool quorum_among(const configuration& 
     return "a stop leaves fewer voters than min_voters";
   if (sitting.size() <= limit && stops == 0) // a stop unseats the silent voters
     for (const auto id : sitting)
-      if (!detail::contains(to.voters, id))
+      if (!std::ranges::contains(to.voters, id))
         return "a voter with a rank loses its seat";
   std::size_t added = 0;
   for (const auto id : to.voters) {
-    if (detail::contains(from.voters, id))
+    if (std::ranges::contains(from.voters, id))
       continue;
     ++added;
     // The leader may have skipped ranked members that did not catch up in time.
-    if (!detail::contains(order, id))
+    if (!std::ranges::contains(order, id))
       return "a new voter has no rank";
   }
   const bool vacant = sitting.size() < from.voters.size();
@@ -258,14 +257,14 @@ template <class Predicate>
 [[nodiscard]] complaint wrong_eviction(const configuration& in, member_id whom,
                                        Predicate holds_data) {
   const auto order = detail::ranked(in);
-  const auto sit
-      = std::ranges::count_if(order, [&](member_id id) { return detail::contains(in.voters, id); });
-  if (!detail::contains(in.voters, whom)
+  const auto sit = std::ranges::count_if(
+      order, [&](member_id id) { return std::ranges::contains(in.voters, id); });
+  if (!std::ranges::contains(in.voters, whom)
       || static_cast<std::size_t>(sit) > detail::seat_count(order, in)
       || static_cast<std::size_t>(sit) > detail::least_unannounced(in.rules))
     return std::nullopt;
   const bool has_successor = std::ranges::any_of(order, [&](member_id id) {
-    return id != whom && !detail::contains(in.voters, id) && holds_data(id);
+    return id != whom && !std::ranges::contains(in.voters, id) && holds_data(id);
   });
   return has_successor ? std::nullopt : complaint{"a voter is evicted without a successor"};
 }

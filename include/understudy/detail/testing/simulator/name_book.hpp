@@ -2,6 +2,7 @@
 #pragma once
 
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 
 #include <cstdint>
@@ -22,14 +23,14 @@ public:
   /// Records another start of `name`, which has the id `id`.
   member_id add(const std::string& name, member_id id) {
     const auto start = ++starts_[name];
-    entries_[id] = {name, start == 1 ? name : name + "." + std::to_string(start)};
+    entries_[id] = {name, start == 1 ? name : formatted("{}.{}", name, start)};
     return id;
   }
 
   /// Returns the display name of a member.
   [[nodiscard]] std::string of(member_id id) const {
     const auto found = entries_.find(id);
-    return found == entries_.end() ? "m" + std::to_string(id.value) : found->second.shown;
+    return found == entries_.end() ? formatted("m{}", id.value) : found->second.shown;
   }
 
   /// Returns the name without the number of the start.

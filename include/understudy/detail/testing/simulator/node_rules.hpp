@@ -5,6 +5,7 @@
 /// Checks the rules that need only one node's current and previous state, and the committed log.
 
 #include <understudy/core/messages.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/simulator/history.hpp>
 #include <understudy/detail/testing/simulator/log_mirror.hpp>
 #include <understudy/detail/testing/simulator/observation.hpp>
@@ -69,9 +70,10 @@ struct promise {
 /// process had never ended.
 inline void check_promise(const promise& made, const log_mirror& now, const observation& o) {
   if (made.through > o.log.base().index && now.chain(made.through) != made.chain)
-    throw invariant_violated{"I9", o.id,
-                             "the restarted node lacks the stored entry "
-                                 + std::to_string(made.through.value) + ", or has another one"};
+    throw invariant_violated{
+        "I9", o.id,
+        formatted("the restarted node lacks the stored entry {}, or has another one",
+                  made.through.value)};
   if (!includes(state_at(o.vote, o.log.last()), made.confirmed))
     throw invariant_violated{"I9", o.id,
                              "other nodes would take the directory of the restarted node for an "
@@ -84,7 +86,7 @@ inline void check_ballot(const node_state& before, const observation& o) {
     throw invariant_violated{"I1b", o.id, "the term went back"};
   if (o.vote.term == before.vote.term && before.vote.vote && o.vote.vote != before.vote.vote)
     throw invariant_violated{"I1b", o.id,
-                             "the node voted twice in term " + std::to_string(o.vote.term.value)};
+                             formatted("the node voted twice in term {}", o.vote.term.value)};
 }
 
 /// I13: a node's terms and indexes are consistent, and its commit and applied index never go back.
@@ -132,10 +134,10 @@ inline void check_image(const observation& o, log_index before, history& past, b
 inline void check_version(const observation& o, const history& past) {
   const auto* members = past.configuration_at(o.applied);
   if (members && members->content->machine_version > o.machine_version)
-    throw invariant_violated{"I4b", o.id,
-                             "the node applies entries of state machine version "
-                                 + std::to_string(members->content->machine_version)
-                                 + ", but knows only " + std::to_string(o.machine_version)};
+    throw invariant_violated{
+        "I4b", o.id,
+        formatted("the node applies entries of state machine version {}, but knows only {}",
+                  members->content->machine_version, o.machine_version)};
 }
 
 /// I6: the configurations in force match the log.
@@ -168,8 +170,8 @@ inline void check_confirmed(const observation& o, const append_reply& m, const l
   if (!m.accepted)
     return;
   const auto wrong = [&](const char* what) {
-    throw invariant_violated{
-        "I14", o.id, "entry " + std::to_string(m.match.value) + " is confirmed, but " + what};
+    throw invariant_violated{"I14", o.id,
+                             formatted("entry {} is confirmed, but {}", m.match.value, what)};
   };
   if (m.match > durable_of(o))
     wrong("it is not stored");
@@ -182,17 +184,17 @@ inline void check_confirmed(const observation& o, const append_reply& m, const l
 /// I14: a follower confirms a complete snapshot only after storing it.
 inline void check_confirmed(const observation& o, const snapshot_reply& m) {
   if (m.done && m.key.at.index > durable_of(o))
-    throw invariant_violated{"I14", o.id,
-                             "a snapshot at " + std::to_string(m.key.at.index.value)
-                                 + " is confirmed before it is stored"};
+    throw invariant_violated{
+        "I14", o.id,
+        formatted("a snapshot at {} is confirmed before it is stored", m.key.at.index.value)};
 }
 
 /// I14: a puller has stored its log up to the position in its request.
 inline void check_asked(const observation& o, log_position from) {
   if (from.index > durable_of(o))
-    throw invariant_violated{"I14", o.id,
-                             "a puller reports entry " + std::to_string(from.index.value)
-                                 + " as stored, but has not stored it"};
+    throw invariant_violated{
+        "I14", o.id,
+        formatted("a puller reports entry {} as stored, but has not stored it", from.index.value)};
 }
 
 /// I7: only the leader of the newest term holds a read lease or reads under it. Returns the number

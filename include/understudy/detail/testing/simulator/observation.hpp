@@ -12,6 +12,7 @@
 #include <understudy/detail/base/core/log/entry.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
 #include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/raft_core/progress.hpp>
 #include <understudy/options/core_options.hpp>
 
@@ -131,27 +132,26 @@ template <class Naming>
   std::string text{glyph};
   text += " " + std::string{o.name};
   detail::pad(text, 9);
-  text += "t" + std::to_string(o.vote.term.value);
+  text += formatted("t{}", o.vote.term.value);
   detail::pad(text, 15);
-  text += std::to_string(o.log.base().index.value) + ".." + std::to_string(o.log.last().index.value)
-          + (o.durable == o.log.last().index ? "*" : "");
+  text += formatted("{}..{}{}", o.log.base().index.value, o.log.last().index.value,
+                    o.durable == o.log.last().index ? "*" : "");
   detail::pad(text, 28);
-  text += "c" + std::to_string(o.commit.value);
+  text += formatted("c{}", o.commit.value);
   detail::pad(text, 35);
-  text += "a" + std::to_string(o.applied.value);
+  text += formatted("a{}", o.applied.value);
   detail::pad(text, 42);
   if (!o.newest.content)
     return text + "-";
   const auto& in = *o.newest.content;
-  text += "@" + std::to_string(o.newest.index.value) + " ";
+  text += formatted("@{} ", o.newest.index.value);
   if (in.joint())
     text += detail::names_of(in.outgoing, name) + ">";
   text += detail::names_of(in.voters, name);
   std::vector<member_id> others;
   for (const auto& m : in.members) {
-    const auto listed = [&](const std::vector<member_id>& half) {
-      return std::ranges::find(half, m.id) != half.end();
-    };
+    const auto listed
+        = [&](const std::vector<member_id>& half) { return std::ranges::contains(half, m.id); };
     if (!listed(in.voters) && !listed(in.outgoing))
       others.push_back(m.id);
   }
@@ -167,9 +167,8 @@ template <class Naming>
   if (!o.newest.content)
     return '|';
   const auto& in = *o.newest.content;
-  const auto votes = [&](const std::vector<member_id>& half) {
-    return std::ranges::find(half, o.id) != half.end();
-  };
+  const auto votes
+      = [&](const std::vector<member_id>& half) { return std::ranges::contains(half, o.id); };
   return votes(in.voters) || votes(in.outgoing) ? '\\' : '|';
 }
 

@@ -6,6 +6,7 @@
 /// and the data in flight is limited (I15).
 
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/simulator/history.hpp>
 #include <understudy/detail/testing/simulator/node_record.hpp>
 #include <understudy/detail/testing/simulator/observation.hpp>
@@ -32,11 +33,10 @@ inline void check_progress(const observation& o, const recorded_progress& before
                            const recorded_progress& now) {
   const bool fell = now.stream == before.stream && now.match < before.match;
   if (fell || now.match >= now.next || now.match > o.log.last().index)
-    throw invariant_violated{"I13", o.id,
-                             "the leader's record of a peer is wrong: match "
-                                 + std::to_string(now.match.value) + " after "
-                                 + std::to_string(before.match.value) + ", next "
-                                 + std::to_string(now.next.value)};
+    throw invariant_violated{
+        "I13", o.id,
+        formatted("the leader's record of a peer is wrong: match {} after {}, next {}",
+                  now.match.value, before.match.value, now.next.value)};
 }
 
 /// Checks that a peer has stored every entry credited to it (I3b, I14). A peer that is in another
@@ -45,9 +45,10 @@ inline void check_credit(const observation& o, const log_mirror& log, const node
                          log_index match) {
   const bool follows = peer && peer->before.vote.term == o.vote.term;
   if (!peer || (follows && !has_stored(*peer, log, match)))
-    throw invariant_violated{"I14", o.id,
-                             "the leader credits a peer with entry " + std::to_string(match.value)
-                                 + ", which the peer has not stored"};
+    throw invariant_violated{
+        "I14", o.id,
+        formatted("the leader credits a peer with entry {}, which the peer has not stored",
+                  match.value)};
 }
 
 /// Checks a leader's records of all its peers. Only the leader changes them, so unchanged records

@@ -15,6 +15,7 @@
 #include <understudy/core/notices.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/detail/base/core/log/snapshot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/cluster/replica/replica.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
@@ -120,12 +121,12 @@ private:
                                        "example through a stored pointer into a cow_map"};
     const bool same = apply(restored, i) == result;
     if (!same || restored.digest() != all_.digest())
-      return machine_fault{"I4", "a node that starts from a snapshot has another "
-                                     + std::string{same ? "state " : "reply "} + after(i)};
+      return machine_fault{"I4", formatted("a node that starts from a snapshot has another {}{}",
+                                           same ? "state " : "reply ", after(i))};
     if (!result && result.error().code == errc::rejected && changed_since(*image))
-      return machine_fault{"I4c", "a command was refused after a change: " + result.error().detail
-                                      + ", " + after(i)
-                                      + ". Remove `refuses_first`, or refuse earlier"};
+      return machine_fault{"I4c", formatted("a command was refused after a change: {}, {}. Remove "
+                                            "`refuses_first`, or refuse earlier",
+                                            result.error().detail, after(i))};
     return std::nullopt;
   }
 
@@ -182,7 +183,7 @@ private:
   }
 
   [[nodiscard]] static std::string after(log_index i) {
-    return "after entry " + std::to_string(i.value);
+    return formatted("after entry {}", i.value);
   }
 
   const history& past_;

@@ -72,13 +72,16 @@ struct seen_counters {
       return;
     }
     const auto lacks = [](const std::vector<member_id>& some, const std::vector<member_id>& in) {
-      return std::ranges::any_of(some, [&](member_id id) { return !detail::contains(in, id); });
+      return std::ranges::any_of(some,
+                                 [&](member_id id) { return !std::ranges::contains(in, id); });
     };
     const bool gained = lacks(to.voters, from.outgoing);
     const bool lost = lacks(from.outgoing, to.voters);
     ++(!lost ? growth : gained ? swaps : shrinking);
     leaders_seated
-        += detail::contains(to.voters, leader) && !detail::contains(from.outgoing, leader) ? 1 : 0;
+        += std::ranges::contains(to.voters, leader) && !std::ranges::contains(from.outgoing, leader)
+               ? 1
+               : 0;
     if (gained && lost)
       count_step_in(from, to);
   }
@@ -86,7 +89,7 @@ struct seen_counters {
   /// Counts the voters replaced between the joint configuration `from` and `to`, by reason.
   void count_step_in(const configuration& from, const configuration& to) {
     for (const auto& m : to.members) {
-      if (!detail::contains(from.outgoing, m.id) || detail::contains(to.voters, m.id))
+      if (!std::ranges::contains(from.outgoing, m.id) || std::ranges::contains(to.voters, m.id))
         continue;
       steps_for_dead += m.status == standing::evicted ? 1 : 0;
       steps_for_leaving += m.status == standing::leaving ? 1 : 0;

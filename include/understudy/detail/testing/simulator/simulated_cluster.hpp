@@ -7,6 +7,7 @@
 #include <understudy/core/machine_port.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/testing/simulator/asking.hpp>
 #include <understudy/detail/testing/simulator/event_notes.hpp>
@@ -410,7 +411,7 @@ public:
 
   /// Ends the run with a report.
   [[noreturn]] void fail_run(const std::string& rule, const std::string& seen) {
-    auto report = "seed " + std::to_string(seed_) + ": " + seen + "\n";
+    auto report = formatted("seed {}: {}\n", seed_, seen);
     report += "last events:\n";
     for (const auto& line : trace().last([this](member_id id) { return name_of(id); }))
       report += "  " + line + "\n";

@@ -79,7 +79,7 @@ using node_host = ensemble<raft_core, log_writer<disk_store>, replica, with_part
   membership.contacts = std::move(how.contacts);
   for (const auto& m : how.members)
     if (membership.contacts.size() < contacts_limit
-        && std::ranges::count(membership.contacts, m.id) == 0)
+        && !std::ranges::contains(membership.contacts, m.id))
       membership.contacts.push_back(m.id);
   const auto instance_of = [&](const node_part& recipe) {
     return running_part{recipe, {own.self, random.next(), options.puller, membership, calls}};

@@ -9,6 +9,7 @@
 
 #include <understudy/core/messages.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/simulator/history.hpp>
 #include <understudy/detail/testing/simulator/log_mirror.hpp>
 #include <understudy/detail/testing/simulator/node_record.hpp>
@@ -30,8 +31,7 @@ inline void require_room(member_id who, std::string_view what, std::uint64_t now
                          std::uint64_t most) {
   if (now > most)
     throw invariant_violated{"I15", who,
-                             std::string{what} + ": " + std::to_string(now)
-                                 + ", but the maximum is " + std::to_string(most)};
+                             formatted("{}: {}, but the maximum is {}", what, now, most)};
 }
 
 /// Checks the entries of one message. A single entry may have any size.

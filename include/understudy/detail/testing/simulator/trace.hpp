@@ -9,6 +9,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/simulator/message_text.hpp>
 #include <understudy/detail/testing/simulator/random.hpp>
 
@@ -86,7 +87,7 @@ private:
       text += name(t.other) + " ";
     text += t.what.name;
     for (std::size_t i = 0; i < t.what.labels.size() && !t.what.labels[i].empty(); ++i)
-      text += " " + std::string{t.what.labels[i]} + "=" + std::to_string(t.what.values[i]);
+      text += formatted(" {}={}", t.what.labels[i], t.what.values[i]);
     return t.text.empty() ? text : text + " " + t.text;
   }
 

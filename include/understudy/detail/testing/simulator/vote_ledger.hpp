@@ -3,6 +3,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/log/ballot.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/testing/simulator/history.hpp>
 
 #include <algorithm>
@@ -23,12 +24,10 @@ public:
     auto& here = votes_[term];
     for (const auto& given : here)
       if (given.voter == voter && given.candidate != candidate)
-        throw invariant_violated{"I1b", voter,
-                                 "a second vote in term " + std::to_string(term.value)};
+        throw invariant_violated{"I1b", voter, formatted("a second vote in term {}", term.value)};
     if (stored != ballot{term, candidate})
-      throw invariant_violated{"I1b", voter,
-                               "a vote in term " + std::to_string(term.value)
-                                   + " is sent before it is stored"};
+      throw invariant_violated{
+          "I1b", voter, formatted("a vote in term {} is sent before it is stored", term.value)};
     here.push_back({voter, candidate});
   }
 

@@ -10,6 +10,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/machine.hpp>
 
 #include <algorithm>
@@ -91,10 +92,9 @@ public:
       return std::nullopt;
     }
     if (*count <= floor)
-      return "a command returned " + std::to_string(*count) + ", but " + std::to_string(floor)
-             + " was known before it was sent";
+      return formatted("a command returned {}, but {} was known before it was sent", *count, floor);
     if (!counted_.insert(*count).second)
-      return "two commands returned " + std::to_string(*count);
+      return formatted("two commands returned {}", *count);
     highest_ = std::max(highest_, *count);
     return std::nullopt;
   }
@@ -103,11 +103,9 @@ public:
   [[nodiscard]] std::optional<std::string> counted(std::uint64_t floor, std::uint64_t count) {
     highest_ = std::max(highest_, count);
     if (count < floor)
-      return "a read returned " + std::to_string(count) + ", but " + std::to_string(floor)
-             + " was known before it was sent";
+      return formatted("a read returned {}, but {} was known before it was sent", count, floor);
     if (count > asked_)
-      return "a read returned " + std::to_string(count) + ", but only " + std::to_string(asked_)
-             + " commands were sent";
+      return formatted("a read returned {}, but only {} commands were sent", count, asked_);
     return std::nullopt;
   }
 
@@ -115,12 +113,12 @@ public:
   [[nodiscard]] std::optional<std::string> wrong_in_the_end(std::uint64_t held) const {
     const auto certain = counted_.size();
     if (held < certain || held > certain + uncertain_)
-      return "the state machine counted " + std::to_string(held) + " commands, but "
-             + std::to_string(certain) + " were acknowledged and " + std::to_string(uncertain_)
-             + " have an unknown outcome";
+      return formatted("the state machine counted {} commands, but {} were acknowledged and {} "
+                       "have an unknown outcome",
+                       held, certain, uncertain_);
     if (!counted_.empty() && *counted_.rbegin() > held)
-      return "command " + std::to_string(*counted_.rbegin())
-             + " was acknowledged, but the state machine counted only " + std::to_string(held);
+      return formatted("command {} was acknowledged, but the state machine counted only {}",
+                       *counted_.rbegin(), held);
     return std::nullopt;
   }
 

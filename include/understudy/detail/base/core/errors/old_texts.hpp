@@ -11,6 +11,7 @@
 /// therefore taken for the library's.
 
 #include <understudy/core/errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -120,8 +121,7 @@ inline constexpr errc public_codes[]{
       return why;
     }
   if (code == errc::outcome_unknown && fits(text, "message # to * is set aside, because *", number))
-    why.public_text
-        = "message " + std::to_string(number) + " is set aside until an operator revives it";
+    why.public_text = formatted("message {} is set aside until an operator revives it", number);
   else if (code == errc::overloaded && fits(text, "* is paused*", number))
     why.public_text = "the actor is paused";
   else if (std::ranges::contains(public_codes, code))

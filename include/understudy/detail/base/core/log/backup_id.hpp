@@ -6,6 +6,7 @@
 
 #include <understudy/core/ids.hpp>
 #include <understudy/detail/base/core/log/entry.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <string>
 
@@ -22,9 +23,8 @@ struct backup_id {
 
 /// Returns a text such as `cluster 7 up to entry 17 of term 2`.
 [[nodiscard]] inline std::string describe(const backup_id& backup) {
-  return "cluster " + std::to_string(backup.cluster.value) + " up to entry "
-         + std::to_string(backup.last.index.value) + " of term "
-         + std::to_string(backup.last.term.value);
+  return formatted("cluster {} up to entry {} of term {}", backup.cluster.value,
+                   backup.last.index.value, backup.last.term.value);
 }
 
 /// The result of reading a backup file. Both fields are empty if the file does not exist.

@@ -61,7 +61,7 @@ namespace understudy {
   std::vector<member> named;
   for (auto c = all.rbegin(); c != all.rend(); ++c)
     for (const auto& m : (*c)->members)
-      if (std::ranges::find(named, m.id, &member::id) == named.end())
+      if (!std::ranges::contains(named, m.id, &member::id))
         named.push_back(m);
   return named;
 }

@@ -108,7 +108,7 @@ struct start_list {
 
   /// Returns true if the start with this number is listed.
   [[nodiscard]] bool lists(std::uint64_t number) const {
-    return std::ranges::find(listed, number, &process_start::number) != listed.end();
+    return std::ranges::contains(listed, number, &process_start::number);
   }
 
   friend bool operator==(const start_list&, const start_list&) = default;

@@ -8,6 +8,8 @@
 /// node the actor shell catches the exception, stops the whole node and reports the reason. In the
 /// simulator the run fails and reports its seed.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
+
 #include <stdexcept>
 #include <string>
 
@@ -23,8 +25,7 @@ namespace detail {
 
 [[noreturn, gnu::noinline]] inline void invariant_failed(const char* what, const char* file,
                                                          int line, const char* why) {
-  throw invariant_broken{std::string{file} + ":" + std::to_string(line) + ": " + why + " (" + what
-                         + ")"};
+  throw invariant_broken{formatted("{}:{}: {} ({})", file, line, why, what)};
 }
 
 } // namespace detail

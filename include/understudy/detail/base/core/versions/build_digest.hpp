@@ -5,6 +5,7 @@
 /// Identifies this build, so that an option which skips a check has no effect on a later build.
 
 #include <understudy/core/digest.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <cstddef>
 #include <cstdio>
@@ -28,7 +29,7 @@ inline constexpr const char* unknown_build = "unknown, because /proc/self/exe ca
     std::vector<std::byte> piece(std::size_t{64} << 10);
     while (const auto size = std::fread(piece.data(), 1, piece.size(), file.get()))
       all.add(std::span{piece}.first(size));
-    return 'b' + std::to_string(all.value()); // the letter keeps it a text in each file format
+    return formatted("b{}", all.value()); // the letter keeps it a text in each file format
   }();
   return text;
 }

@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/versions/build_digest.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
@@ -53,7 +54,7 @@ struct order_text {
     for (const auto& row : setting_table)
       if (const auto found = std::ranges::find(a.values, row.name, &setting_value::name);
           found != a.values.end())
-        values += ' ' + found->name + '=' + std::to_string(found->value);
+        values += formatted(" {}={}", found->name, found->value);
     return "change the settings" + values;
   }
   std::string operator()(const transfer_leadership& t) const {
@@ -62,17 +63,17 @@ struct order_text {
   std::string operator()(const declare_versions& v) const {
     if (v.protocol_version == declare_versions::of_layout)
       return "record the types of " + label_of(now, v.who);
-    return "record that " + label_of(now, v.who) + " knows version "
-           + std::to_string(v.machine_version) + " of the state machine";
+    return formatted("record that {} knows version {} of the state machine", label_of(now, v.who),
+                     v.machine_version);
   }
   std::string operator()(const use_machine_version& v) const {
-    return "use version " + std::to_string(v.version) + " of the state machine";
+    return formatted("use version {} of the state machine", v.version);
   }
   std::string operator()(const use_protocol_version& v) const {
-    return "use version " + std::to_string(v.version) + " of the protocol";
+    return formatted("use version {} of the protocol", v.version);
   }
   std::string operator()(const declare_zone& z) const {
-    return "record that " + label_of(now, z.who) + " is in " + checked_label(z.zone);
+    return formatted("record that {} is in {}", label_of(now, z.who), checked_label(z.zone));
   }
   std::string operator()(const prefer_leader_zone& z) const {
     return "prefer a leader in " + (z.zone.empty() ? "any zone" : checked_label(z.zone));
@@ -114,7 +115,7 @@ struct order_text {
                 label_of(now, from) + " is not in the roster: use another node for admin requests");
   if (const auto* t = std::get_if<transfer_leadership>(&what)) {
     const auto line = detail::sitting(now);
-    if (t->to == self || detail::is_among(line, t->to))
+    if (t->to == self || std::ranges::contains(line, t->to))
       return {};
     if (t->to)
       return fail(errc::invalid_option,
@@ -158,7 +159,7 @@ struct order_text {
   const auto& now = *s.view.newest.content;
   const auto silence_max = now.rules.evict_after();
   return std::ranges::any_of(now.members, [&](const member& m) {
-    if (!in_line(m) || detail::is_among(leavers, m.id))
+    if (!in_line(m) || std::ranges::contains(leavers, m.id))
       return false;
     return m.id == s.self
            || (!s.signs.is_gone(m, s.now) && s.now - s.signs.last(m.id) <= silence_max);
@@ -199,13 +200,12 @@ public:
     if (!why_no_switch_.empty()
         && (std::holds_alternative<use_machine_version>(what)
             || std::holds_alternative<use_protocol_version>(what)))
-      return answer(
-          from, id,
-          fail(errc::rejected, why_no_switch_
-                                   + ": first replace the wrong member. If only an order or a "
-                                     "cache differs, start the leader with --accept-replay "
-                                   + detail::build_digest()),
-          s);
+      return answer(from, id,
+                    fail(errc::rejected,
+                         formatted("{}: first replace the wrong member. If only an order or a "
+                                   "cache differs, start the leader with --accept-replay {}",
+                                   why_no_switch_, detail::build_digest())),
+                    s);
     complete_versions(what, *s.view.newest.content);
     if (auto good = judge(what, from, s.self, *s.view.newest.content); !good)
       return answer(from, id, std::unexpected{good.error()}, s);
@@ -377,8 +377,8 @@ private:
   void answer(member_id to, ticket id, expected<log_index> outcome, monitor_context& s) {
     if (!outcome)
       s.note(decision::instruction, to,
-             "request of " + s.label(to)
-                 + " refused: " + detail::published(outcome.error()).public_text);
+             formatted("request of {} refused: {}", s.label(to),
+                       detail::published(outcome.error()).public_text));
     if (done_.size() == orders_max)
       done_.pop_front();
     done_.push_back({to, id, std::move(outcome)});

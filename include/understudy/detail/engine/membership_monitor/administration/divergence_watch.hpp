@@ -16,6 +16,7 @@
 #include <understudy/core/divergence.hpp>
 #include <understudy/core/notices.hpp>
 #include <understudy/core/state_verdict.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>
 #include <understudy/detail/engine/membership_monitor/administration/state_judge.hpp>
@@ -156,7 +157,7 @@ private:
   }
 
   [[nodiscard]] static std::string states_at(log_index index) {
-    return " have different states at entry " + std::to_string(index.value);
+    return formatted(" have different states at entry {}", index.value);
   }
 
   void send(member_id to, digest_report what, monitor_context& s) const {

@@ -112,7 +112,7 @@ private:
     }
     if (!wanted_)
       return layout_vote_of(in, options.self.id).has_value();
-    return std::ranges::count(in.layout_votes, *wanted_) == 0 || all_vote_for(in, vote_);
+    return !std::ranges::contains(in.layout_votes, *wanted_) || all_vote_for(in, vote_);
   }
 
   bool has_begun_ = false;

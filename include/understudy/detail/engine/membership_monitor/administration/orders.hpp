@@ -75,7 +75,7 @@ public:
   /// about other terms: a repeated eviction is refused because the first one has succeeded.
   void answered(member_id from, ticket id, const expected<log_index>& outcome, monitor_context s) {
     const auto found = std::ranges::find(open_, id, &open_order::id);
-    if (found == open_.end() || std::ranges::find(found->asked, from) == found->asked.end())
+    if (found == open_.end() || !std::ranges::contains(found->asked, from))
       return;
     if (!outcome && outcome.error().code == errc::not_leader)
       return; // the request is sent again, or to the next leader

@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 #include <understudy/options/monitor_options.hpp>
@@ -55,11 +56,11 @@ public:
     auto& newcomer = asked.newcomer;
     const auto& known = *view.committed.content;
     if (asked.cluster && asked.cluster != known.cluster)
-      return refuse(newcomer.id, errc::cluster_mismatch,
-                    "the node asked for cluster " + std::to_string(asked.cluster.value)
-                        + ", but reached cluster " + std::to_string(known.cluster.value)
-                        + ": check its seeds",
-                    view, out);
+      return refuse(
+          newcomer.id, errc::cluster_mismatch,
+          formatted("the node asked for cluster {}, but reached cluster {}: check its seeds",
+                    asked.cluster.value, known.cluster.value),
+          view, out);
     if (auto good = detail::knows_protocol(known, newcomer); !good)
       return refuse_old_release(newcomer.id, std::move(good.error()), view, out);
     if (const auto* present = find(known, newcomer.id))
@@ -133,10 +134,10 @@ private:
       return; // a retry: the reply follows
     }
     if (pending_.size() >= options_->entering_max)
-      return refuse(newcomer.id, errc::overloaded,
-                    "the leader is already admitting " + std::to_string(pending_.size())
-                        + " other nodes, the maximum",
-                    view, out);
+      return refuse(
+          newcomer.id, errc::overloaded,
+          formatted("the leader is already admitting {} other nodes, the maximum", pending_.size()),
+          view, out);
     const auto* appended = find(*view.newest.content, newcomer.id);
     const bool there = appended && appended->start == newcomer.start;
     if (!there) {

@@ -18,6 +18,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/backoff.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
@@ -136,10 +137,9 @@ public:
       return std::nullopt;
     }
     if (meant() && meant() != reply.cluster) {
-      failure why{errc::cluster_mismatch, "member " + std::to_string(from.value)
-                                              + " belongs to cluster "
-                                              + std::to_string(reply.cluster.value) + ", not "
-                                              + std::to_string(meant().value)};
+      failure why{errc::cluster_mismatch,
+                  formatted("member {} belongs to cluster {}, not {}", from.value,
+                            reply.cluster.value, meant().value)};
       if (!accepted_)
         return why;
       obstacle_ = std::move(why); // temporary: another node may now use the address
@@ -230,8 +230,8 @@ public:
   [[nodiscard]] failure obstacle() const {
     if (obstacle_)
       return *obstacle_;
-    return {errc::no_seed_answers, "none of the " + std::to_string(options_->contacts.size())
-                                       + " seeds has reported a cluster"};
+    return {errc::no_seed_answers,
+            formatted("none of the {} seeds has reported a cluster", options_->contacts.size())};
   }
 
 private:
@@ -282,7 +282,7 @@ private:
     auto all = seed_list.places();
     if (known)
       for (const auto& m : known->members)
-        if (has_vote(*known, m.id) && std::ranges::find(all, m.id) == all.end())
+        if (has_vote(*known, m.id) && !std::ranges::contains(all, m.id))
           all.push_back(m.id);
     for (auto id : all)
       if (id != options_->self.id)
@@ -300,10 +300,10 @@ private:
       return;
     leader_ = leader;
     tries_ = 0;
-    obstacle_ = failure{errc::timed_out,
-                        "member " + std::to_string(leader.value)
-                            + " was reported as the leader, but does not reply",
-                        leader};
+    obstacle_ = failure{
+        errc::timed_out,
+        formatted("member {} was reported as the leader, but does not reply", leader.value),
+        leader};
     follows_ = ++hops_ <= hops_max;
   }
 

@@ -10,6 +10,7 @@
 
 #include <understudy/core/notices.hpp>
 #include <understudy/core/roster_change.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 #include <understudy/detail/engine/membership_monitor/seats/change_slot.hpp>
@@ -51,7 +52,7 @@ public:
       return;
     const auto& [who, way] = *moves_.begin();
     s.out.tell(change_roster{.what = move_member{who, way.to}, .id = slot_.begin(s.tickets)});
-    s.note(decision::move, who, s.label(who) + " has moved to " + way.to);
+    s.note(decision::move, who, formatted("{} has moved to {}", s.label(who), way.to));
   }
 
 private:

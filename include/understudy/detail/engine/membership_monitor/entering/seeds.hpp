@@ -41,7 +41,7 @@ public:
   [[nodiscard]] std::vector<member_id> places() const {
     std::vector<member_id> all;
     const auto add = [&](member_id place) {
-      if (std::ranges::find(all, place) == all.end())
+      if (!std::ranges::contains(all, place))
         all.push_back(place);
     };
     for (const auto contact : contacts_)

@@ -13,6 +13,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
 #include <understudy/options/monitor_options.hpp>
@@ -64,8 +65,8 @@ public:
              outbox& out) {
     const auto own = view.newest.content ? view.newest.content->cluster : cluster_id{};
     if (reply.cluster && own && reply.cluster != own)
-      return met({.cluster = reply.cluster, .address = "member " + std::to_string(from.value)},
-                 view, out);
+      return met({.cluster = reply.cluster, .address = formatted("member {}", from.value)}, view,
+                 out);
     if (own && reply.cluster == own
         && ((reply.leader == from && !has_caught_up(from, reply, view))
             || reply.committed > view.newest.index)) {
@@ -97,11 +98,11 @@ public:
       return {};
     return {
         errc::cluster_exists,
-        "this node is the only member of its cluster, and cluster "
-            + std::to_string(stopped_by_.value)
-            + " runs the same service: it takes no writes. Keep the data of one of them. Start the "
-              "nodes of the other one with empty directories and a seed. If this node has the data "
-              "to keep, restart it"};
+        formatted(
+            "this node is the only member of its cluster, and cluster {} runs the same service: it "
+            "takes no writes. Keep the data of one of them. Start the nodes of the other one with "
+            "empty directories and a seed. If this node has the data to keep, restart it",
+            stopped_by_.value)};
   }
 
   /// Time after which the node leads without the missing replies.

@@ -7,6 +7,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/messages.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
@@ -41,9 +42,9 @@ namespace detail {
   if (next.departed.size() < majority)
     return {};
   return fail(errc::no_leader,
-              std::to_string(next.departed.size()) + " of " + std::to_string(before.voters.size())
-                  + " voters have lost their data before all nodes had the first configuration. "
-                    "Restart all nodes with empty directories");
+              formatted("{} of {} voters have lost their data before all nodes had the first "
+                        "configuration. Restart all nodes with empty directories",
+                        next.departed.size(), before.voters.size()));
 }
 
 } // namespace detail

@@ -7,6 +7,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
 #include <understudy/options/monitor_options.hpp>
 
@@ -26,8 +27,8 @@ inline constexpr interval founder_report_every = std::chrono::milliseconds{200};
 
 /// Returns the reason why nodes with `expect` wait for the node `rival`, which has `found` set.
 [[nodiscard]] inline failure yielding_to(member_id rival) {
-  return {errc::another_founder, "member " + std::to_string(rival.value)
-                                     + " was started with `found`, and founds the cluster"};
+  return {errc::another_founder,
+          formatted("member {} was started with `found`, and founds the cluster", rival.value)};
 }
 
 /// The newest report of each other node that has reported recently. A `Report` has the fields
@@ -79,10 +80,11 @@ public:
     std::vector<std::string> names{options_->self.name};
     for (const auto& [id, one] : others_) {
       if (one.last.expect != expect)
-        return {errc::settings_differ, one.last.self.name + " expects "
-                                           + std::to_string(one.last.expect)
-                                           + " nodes, but this node expects " + wanted
-                                           + ". Use the same number on all nodes"};
+        return {
+            errc::settings_differ,
+            formatted(
+                "{} expects {} nodes, but this node expects {}. Use the same number on all nodes",
+                one.last.self.name, one.last.expect, wanted)};
       names.push_back(one.last.self.name);
     }
     std::ranges::sort(names);
@@ -90,15 +92,17 @@ public:
     if (const auto twice = std::ranges::adjacent_find(names); twice != names.end())
       return {errc::duplicate_id, "two nodes have the name " + *twice + ". Stop one of them"};
     if (names.size() > expect)
-      return {errc::invalid_option, count + " nodes wait for a cluster, but `expect` is " + wanted
-                                        + ": " + listed(names)};
+      return {errc::invalid_option, formatted("{} nodes wait for a cluster, but `expect` is {}: {}",
+                                              count, wanted, listed(names))};
     if (names.size() < expect)
       return {errc::no_seed_answers,
-              count + " of " + wanted + " expected nodes are here: " + listed(names)};
+              formatted("{} of {} expected nodes are here: {}", count, wanted, listed(names))};
     if (const auto silent = silent_seeds(seed_list).size(); silent > 0 && needs_seeds)
-      return {errc::no_seed_answers, std::to_string(silent)
-                                         + " seed addresses belong to none of the " + wanted
-                                         + " expected nodes, and may know a cluster"};
+      return {
+          errc::no_seed_answers,
+          formatted(
+              "{} seed addresses belong to none of the {} expected nodes, and may know a cluster",
+              silent, wanted)};
     return {};
   }
 

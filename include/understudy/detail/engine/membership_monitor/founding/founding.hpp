@@ -18,6 +18,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/structure_check.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/seeds.hpp>
@@ -228,11 +229,13 @@ private:
       return out.wake(complain_at_);
     complain_at_ = now + options_->entering_patience;
     if (!is_held_)
-      obstacle_ = rival && rival < options_->self.id
-                      ? failure{errc::another_founder,
-                                "member " + std::to_string(rival.value)
-                                    + " was also started with `found`, and founds the cluster"}
-                      : failure{errc::no_seed_answers, silence(seed_list, now).detail};
+      obstacle_
+          = rival && rival < options_->self.id
+                ? failure{errc::another_founder,
+                          formatted(
+                              "member {} was also started with `found`, and founds the cluster",
+                              rival.value)}
+                : failure{errc::no_seed_answers, silence(seed_list, now).detail};
     out.tell(keeps_asking(options_->self.id, obstacle_));
   }
 
@@ -244,9 +247,9 @@ private:
       return found == asked_.end() || !is_free(found->second, now);
     });
     return {count == 0 ? errc::none : errc::no_seed_answers,
-            std::to_string(count) + " of " + std::to_string(others.size())
-                + " seed addresses do not reply. All must report that they know no cluster before "
-                  "this node founds one"};
+            formatted("{} of {} seed addresses do not reply. All must report that they know no "
+                      "cluster before this node founds one",
+                      count, others.size())};
   }
 
   std::shared_ptr<const monitor_inputs> options_;

@@ -20,6 +20,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/random.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
 #include <understudy/detail/engine/membership_monitor/founding/bootstrap_advice.hpp>
@@ -114,9 +115,8 @@ private:
       return why;
     for (const auto& [id, one] : others_)
       if (one.last.seen != expect_)
-        return {errc::no_seed_answers, one.last.self.name + " has contact with "
-                                           + std::to_string(one.last.seen) + " of " + of_expected()
-                                           + " expected nodes"};
+        return {errc::no_seed_answers, formatted("{} has contact with {} of {} expected nodes",
+                                                 one.last.self.name, one.last.seen, of_expected())};
     return {};
   }
 

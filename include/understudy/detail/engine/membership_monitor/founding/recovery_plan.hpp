@@ -11,6 +11,7 @@
 #include <understudy/core/random.hpp>
 #include <understudy/detail/base/core/log/recovered_members.hpp>
 #include <understudy/detail/base/core/log/recovered_state.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 
 #include <algorithm>
 #include <string>
@@ -31,7 +32,7 @@ struct recovery_plan {
                                                  random_source& random) {
   const auto named = members_named_in(old);
   while (!founder.id || founder.id == survivor
-         || std::ranges::count(named, founder.id, &member::id) > 0) {
+         || std::ranges::contains(named, founder.id, &member::id)) {
     founder.id = {random.next()};
     founder.start = random.next();
   }
@@ -52,8 +53,9 @@ struct recovery_plan {
   if (!there || (lost && there->cluster == lost->cluster))
     return {};
   return fail(errc::cluster_mismatch,
-              "the store already belongs to cluster " + std::to_string(there->cluster.value)
-                  + ". To resume that cluster, start the node without `recover`");
+              formatted("the store already belongs to cluster {}. To resume that cluster, start "
+                        "the node without `recover`",
+                        there->cluster.value));
 }
 
 } // namespace understudy

@@ -20,6 +20,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/core/outbox.hpp>
 #include <understudy/detail/base/core/log/backup_id.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/membership_monitor/entering/entering.hpp>
 #include <understudy/detail/engine/membership_monitor/founding/bootstrap_advice.hpp>
 #include <understudy/detail/engine/membership_monitor/founding/founder_list.hpp>
@@ -116,13 +117,16 @@ private:
     for (const auto* one : all) {
       const auto& [backup, trouble] = one->offer;
       if (!trouble.empty())
-        return fail(errc::undecodable, one->self.name + " cannot use its backup: " + trouble
-                                           + ". Replace or delete the file, and restart that node");
+        return fail(
+            errc::undecodable,
+            formatted(
+                "{} cannot use its backup: {}. Replace or delete the file, and restart that node",
+                one->self.name, trouble));
       if (backup && first && backup != first->offer.backup)
-        return fail(errc::invalid_option, "the backups differ: " + first->self.name + " has "
-                                              + describe(first->offer.backup) + ", and "
-                                              + one->self.name + " has " + describe(backup)
-                                              + ". Delete the wrong file, and restart its node");
+        return fail(errc::invalid_option, formatted("the backups differ: {} has {}, and {} has {}. "
+                                                    "Delete the wrong file, and restart its node",
+                                                    first->self.name, describe(first->offer.backup),
+                                                    one->self.name, describe(backup)));
       if (backup && !first)
         first = one;
     }

@@ -16,6 +16,7 @@
 #include <understudy/detail/base/core/log/recovered_state.hpp>
 #include <understudy/detail/base/core/members/member_place.hpp>
 #include <understudy/detail/base/core/members/starts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 
 #include <algorithm>
@@ -118,18 +119,19 @@ struct start_plan {
                                                const std::string& address, bool shows_starts) {
   if (shows_starts || returning.self.address == address)
     return {};
-  return fail(errc::invalid_option, "network: the roster has this node at " + returning.self.address
-                                        + ", but it would start at " + address
-                                        + ". To move, a node needs `directory`");
+  return fail(errc::invalid_option,
+              formatted("network: the roster has this node at {}, but it would start at {}. To "
+                        "move, a node needs `directory`",
+                        returning.self.address, address));
 }
 
 /// Fails with `invalid_option` if a member cannot give up its id to enter again as `name`.
 [[nodiscard]] inline expected<void> check_rename(const start_plan& of, const std::string& name) {
   if (!of.voters.empty())
     return {};
-  return fail(errc::invalid_option, "name: the only voter cannot enter again as " + name
-                                        + ". Give it a certificate that also contains "
-                                        + of.self.name);
+  return fail(errc::invalid_option, formatted("name: the only voter cannot enter again as {}. Give "
+                                              "it a certificate that also contains {}",
+                                              name, of.self.name));
 }
 
 } // namespace understudy

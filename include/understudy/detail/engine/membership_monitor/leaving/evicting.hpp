@@ -28,6 +28,7 @@
 /// replacement on this one request (raft_core/replacement.hpp).
 
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>
@@ -220,8 +221,9 @@ private:
       change.failed_at = s.log_now();
     }
     s.out.tell(std::move(change));
-    requested_ = {who, s.label(who) + " " + why + ", so " + s.label(successor) + " takes its seat",
-                  decision::passed_over};
+    requested_
+        = {who, formatted("{} {}, so {} takes its seat", s.label(who), why, s.label(successor)),
+           decision::passed_over};
   }
 
   [[nodiscard]] std::optional<ground> why_gone(const member& who, const monitor_context& s) const {
@@ -229,9 +231,10 @@ private:
       return std::nullopt;
     if (s.signs.is_gone(who, s.now))
       return ground{"is gone: its process has ended"};
-    if (detail::is_among(replaced_, who.id) && is_replaced(*options_, s, who))
-      return ground{"is gone: " + who.name + " has rejoined as a new member, and the old one was "
-                    + "silent for " + in_ms(silence(who, s))};
+    if (std::ranges::contains(replaced_, who.id) && is_replaced(*options_, s, who))
+      return ground{
+          formatted("is gone: {} has rejoined as a new member, and the old one was silent for {}",
+                    who.name, in_ms(silence(who, s)))};
     if (const auto next = holds_up_a_stop(who, s) ? ready_successor(who, s) : member_id{})
       return inherited("is silent while the other voters stop", next, s);
     return std::nullopt;
@@ -320,7 +323,7 @@ private:
   /// Adds the successor to the reason. The leader itself is always ready as a successor.
   [[nodiscard]] static ground inherited(const std::string& why, member_id successor,
                                         const monitor_context& s) {
-    return {why + ", and " + s.label(successor) + " is ready to take its seat",
+    return {formatted("{}, and {} is ready to take its seat", why, s.label(successor)),
             successor == s.self ? member_id{} : successor};
   }
 
@@ -384,15 +387,15 @@ private:
     for (const auto& m : s.view.newest.content->members)
       if (may_go(m, s))
         for (auto id : successors(m, s))
-          if (id != s.self && !detail::is_among(wanted, id))
+          if (id != s.self && !std::ranges::contains(wanted, id))
             wanted.push_back(id);
     std::erase_if(substitutes_, [&](const substitute& one) {
-      return !detail::is_among(wanted, one.id)
+      return !std::ranges::contains(wanted, one.id)
              && (wanted.empty() || !passed_over(one.id, s)
                  || has_vote(*s.view.newest.content, one.id));
     });
     for (auto id : wanted)
-      if (std::ranges::find(substitutes_, id, &substitute::id) == substitutes_.end())
+      if (!std::ranges::contains(substitutes_, id, &substitute::id))
         substitutes_.push_back({id, s.now, s.now});
     for (const auto& one : substitutes_) {
       if (!passed_over(one.id, s))
@@ -416,7 +419,7 @@ private:
         wake_at(s.signs.silent_since(m.id) + evict_after(s) / 2);
         wake_at(dispensable_at(m, s));
       }
-      if (detail::is_among(replaced_, m.id))
+      if (std::ranges::contains(replaced_, m.id))
         wake_at(overdue_at(*options_, s, m));
     }
   }

@@ -60,7 +60,7 @@ public:
 
   /// Records a marked voter's request for its rank.
   void asked(member_id from) {
-    if (!detail::is_among(asked_, from))
+    if (!std::ranges::contains(asked_, from))
       asked_.push_back(from);
   }
 

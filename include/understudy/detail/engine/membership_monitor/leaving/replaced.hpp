@@ -44,7 +44,8 @@ inline constexpr interval restart_time = std::chrono::seconds{10};
 [[nodiscard]] inline bool awaits_seat(const configuration& in, member_id id) {
   const auto* who = find(in, id);
   return who && in_line(*who)
-         && (in.joint() ? !is_among(in.outgoing, id) : !has_vote(in, id) && open_seats(in) > 0);
+         && (in.joint() ? !std::ranges::contains(in.outgoing, id)
+                        : !has_vote(in, id) && open_seats(in) > 0);
 }
 
 } // namespace detail
@@ -57,13 +58,13 @@ inline constexpr interval restart_time = std::chrono::seconds{10};
     if (m.stopping || m.status == standing::evicted)
       return detail::awaits_seat(in, self);
     // An even group has an open seat only as long as it counts the silent voter.
-    return detail::is_among(silent, m.id)
+    return std::ranges::contains(silent, m.id)
            && (detail::awaits_seat(in, self)
                || detail::awaits_seat(after_eviction(in, m.id), self));
   };
   for (const auto& m : in.members)
     if (m.id != self && has_vote(in, m.id)
-        && (detail::is_among(replacements_of(in, m), self) || is_awaited(m)))
+        && (std::ranges::contains(replacements_of(in, m), self) || is_awaited(m)))
       return &m;
   return nullptr;
 }
@@ -96,7 +97,7 @@ private:
                                   const monitor_inputs& o) const {
     if (old.status == standing::evicted || old.stopping)
       return o.catch_up_limit;
-    return detail::is_among(silent_, old.id)
+    return std::ranges::contains(silent_, old.id)
                ? std::min(in.rules.evict_after(), detail::restart_time) + o.catch_up_limit
                : 8 * o.suspect_after;
   }

@@ -5,12 +5,14 @@
 /// Hands leadership back if this node should not lead (S5).
 
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>
 #include <understudy/detail/engine/membership_monitor/monitor_context.hpp>
 #include <understudy/detail/engine/membership_monitor/seats/plan.hpp>
 #include <understudy/options/monitor_options.hpp>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,7 +43,7 @@ public:
       next_ = s.now + options_->seat_retry;
       s.out.tell(transfer_leadership{to});
       if (std::exchange(told_, to) != to)
-        s.note(decision::hand_back, to, "leadership goes to " + s.label(to) + ": " + why);
+        s.note(decision::hand_back, to, formatted("leadership goes to {}: {}", s.label(to), why));
     }
     s.out.wake(next_);
   }
@@ -58,7 +60,7 @@ private:
       return "this node is about to stop";
     if (must_stay || has_vote(now, s.self) || !planned || !is_at_rest(planned->reason))
       return {};
-    if (detail::is_among(claimants(now), s.self))
+    if (std::ranges::contains(claimants(now), s.self))
       return {}; // this node may still get a seat
     for (auto id : detail::sitting(now))
       if (!detail::is_in_contact(s.view, id))

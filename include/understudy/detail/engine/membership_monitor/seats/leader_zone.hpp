@@ -14,6 +14,7 @@
 
 #include <understudy/core/outbox.hpp>
 #include <understudy/core/time.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>
 #include <understudy/detail/cluster/roster/survival.hpp>
@@ -77,7 +78,7 @@ private:
 
   void hand_over(member_id to, const std::string& why, monitor_context& s) {
     s.out.tell(transfer_leadership{to});
-    s.note(decision::hand_back, to, "leadership goes to " + s.label(to) + ": " + why);
+    s.note(decision::hand_back, to, formatted("leadership goes to {}: {}", s.label(to), why));
     attempts_ = std::min(attempts_ + 1, doublings_max);
     tried_at_ = s.now;
     candidate_since_.reset();

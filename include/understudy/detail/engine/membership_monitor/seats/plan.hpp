@@ -21,6 +21,7 @@
 #include <understudy/core/ids.hpp>
 #include <understudy/core/node_state.hpp>
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/assert.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/seats.hpp>
@@ -82,7 +83,7 @@ public:
   explicit planner(const plan_input& input) : input_{input}, now_{*input.newest} {
     sitting_ = sitting(now_);
     for (const auto& m : now_.members)
-      if (!in_line(m) && is_among(now_.voters, m.id))
+      if (!in_line(m) && std::ranges::contains(now_.voters, m.id))
         vacant_.push_back(m.id);
     stopping_ = stopping_voters(now_);
     need_ = open_seats(now_);
@@ -125,8 +126,9 @@ private:
     if (offers_.waiting.empty() || offers_.incoming.size() >= need_)
       return;
     auto candidates = vacant_;
-    std::erase_if(candidates,
-                  [&](member_id id) { return outlook_of(id).overdue || is_among(stopping_, id); });
+    std::erase_if(candidates, [&](member_id id) {
+      return outlook_of(id).overdue || std::ranges::contains(stopping_, id);
+    });
     std::ranges::stable_sort(candidates, {}, [&](member_id id) {
       return std::pair{!outlook_of(id).in_contact, evicted(id)};
     });
@@ -158,7 +160,7 @@ private:
   [[nodiscard]] std::vector<member_id> absent_voters() const {
     auto all = now_.voters;
     std::erase_if(all, [&](member_id id) {
-      return is_among(next_, id) || find(now_, id)->pinned
+      return std::ranges::contains(next_, id) || find(now_, id)->pinned
              || !(evicted(id) || may_stay(id) || is_silent_voter(id));
     });
     std::ranges::stable_sort(all, {}, [&](member_id id) { return prospect_of(id); });
@@ -172,14 +174,15 @@ private:
   }
 
   [[nodiscard]] bool is_silent_voter(member_id id) const {
-    return is_among(sitting_, id) && !outlook_of(id).in_contact;
+    return std::ranges::contains(sitting_, id) && !outlook_of(id).in_contact;
   }
 
   /// Returns the number of voters that a stop leaves. If the running members are too few even for
   /// the floor, a smaller group would only have fewer copies of the data.
   [[nodiscard]] std::size_t floor_in_a_stop() const {
     const auto runs = [&](member_id id) {
-      return is_among(sitting_, id) ? outlook_of(id).in_contact : !outlook_of(id).passed_over;
+      return std::ranges::contains(sitting_, id) ? outlook_of(id).in_contact
+                                                 : !outlook_of(id).passed_over;
     };
     return remainder_suffices(now_, runs) ? floor_of_stops(now_) : now_.voters.size();
   }
@@ -204,10 +207,11 @@ private:
   /// Returns true if `id` replies. If an operator takes a voter out, the group must not depend on
   /// voters that stop either.
   [[nodiscard]] bool helps(member_id id) const {
-    const auto is_taken_out
-        = [&](member_id one) { return find(now_, one)->pinned && !is_among(next_, one); };
+    const auto is_taken_out = [&](member_id one) {
+      return find(now_, one)->pinned && !std::ranges::contains(next_, one);
+    };
     return outlook_of(id).in_contact
-           && !(is_among(stopping_, id) && std::ranges::any_of(vacant_, is_taken_out));
+           && !(std::ranges::contains(stopping_, id) && std::ranges::any_of(vacant_, is_taken_out));
   }
 
   /// Removes voters above the limit. Also sorts the voters in join order.
@@ -256,7 +260,7 @@ private:
   void sort_by_join_order() {
     std::vector<member_id> ordered;
     for (const auto& m : now_.members)
-      if (is_among(next_, m.id))
+      if (std::ranges::contains(next_, m.id))
         ordered.push_back(m.id);
     next_ = std::move(ordered);
   }
@@ -292,7 +296,8 @@ private:
   /// Returns true if `id` stops, but may keep its seat. Without a log it never returns, so it stays
   /// only until its successor is ready.
   [[nodiscard]] bool may_stay(member_id id) const {
-    return is_among(stopping_, id) && (find(now_, id)->durable || !offers_.waiting.empty());
+    return std::ranges::contains(stopping_, id)
+           && (find(now_, id)->durable || !offers_.waiting.empty());
   }
 
   [[nodiscard]] std::size_t contacts(const std::vector<member_id>& half) const {
@@ -306,14 +311,12 @@ private:
 
   [[nodiscard]] std::string in_contact_of(const std::vector<member_id>& half,
                                           std::string_view name) const {
-    return std::to_string(contacts(half)) + " of " + std::to_string(half.size()) + " "
-           + std::string{name} + " are in contact";
+    return formatted("{} of {} {} are in contact", contacts(half), half.size(), name);
   }
 
   /// Returns the seats and the claimants as one line, for status and journal.
   [[nodiscard]] std::string detail() const {
-    std::string text
-        = std::to_string(sitting_.size()) + " seats taken, " + std::to_string(need_) + " open";
+    std::string text = formatted("{} seats taken, {} open", sitting_.size(), need_);
     const auto list = [&](std::string_view what, const std::vector<member_id>& ids) {
       if (ids.empty())
         return;
@@ -331,8 +334,8 @@ private:
     list("passed over", passed);
     list("to replace", vacant_);
     if (spreader_.id)
-      list(zone_label(zone_of(now_, spreader_.id)) + " has too few voters, and "
-               + (spreader_.held_back ? "has failed too often to seat" : "offers"),
+      list(formatted("{} has too few voters, and {}", zone_label(zone_of(now_, spreader_.id)),
+                     spreader_.held_back ? "has failed too often to seat" : "offers"),
            {spreader_.id});
     return text;
   }

@@ -12,6 +12,7 @@
 #include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
 #include <understudy/detail/engine/membership_monitor/seats/sentences.hpp>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -27,7 +28,7 @@ namespace understudy {
     return {};
   auto added = planned.voters;
   std::erase_if(added, [&](member_id id) { return has_vote(now, id); });
-  const bool goes = has_vote(now, voter) && !detail::is_among(planned.voters, voter);
+  const bool goes = has_vote(now, voter) && !std::ranges::contains(planned.voters, voter);
   return goes && added.size() == 1 ? added.front() : member_id{};
 }
 

@@ -5,6 +5,7 @@
 /// Requests seats on listeners, and assigns them on the leader (S4, S8, S9).
 
 #include <understudy/core/outbox.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/cluster/roster/spread.hpp>
 #include <understudy/detail/cluster/roster/succession.hpp>
@@ -54,10 +55,10 @@ private:
     }
     if (has_vote(*view.newest.content, self))
       return false;
-    if (detail::is_among(waited_for_, self))
+    if (std::ranges::contains(waited_for_, self))
       return true;
-    const auto passed_over = [&](member_id id) { return detail::is_among(waited_for_, id); };
-    if (!detail::is_among(claimants(known, passed_over), self))
+    const auto passed_over = [&](member_id id) { return std::ranges::contains(waited_for_, id); };
+    if (!std::ranges::contains(claimants(known, passed_over), self))
       return false;
     const auto patience_ends = waiting_since_ + options_->catch_up_limit;
     if (now >= patience_ends)
@@ -81,7 +82,7 @@ public:
   /// Records a member's request for a seat. `pump` decides on it.
   void asked(member_id from, const core_view& view) {
     const auto* who = find(*view.committed.content, from);
-    if (who && in_line(*who) && !detail::is_among(asked_, from))
+    if (who && in_line(*who) && !std::ranges::contains(asked_, from))
       asked_.push_back(from);
   }
 
@@ -154,7 +155,8 @@ private:
   /// Returns true if `id` is absent, or has not caught up for `limit`.
   [[nodiscard]] bool has_missed(interval limit, member_id id, instant now) const {
     const auto found = std::ranges::find(claims_, id, &claimant::id);
-    return (found != claims_.end() && now - found->since >= limit) || detail::is_among(absent_, id);
+    return (found != claims_.end() && now - found->since >= limit)
+           || std::ranges::contains(absent_, id);
   }
 
   [[nodiscard]] bool passed_over(member_id id, instant now) const {
@@ -258,10 +260,9 @@ private:
       any_passed = any_passed || passed(c.id);
       if (passed(c.id) && !std::exchange(c.noted, true))
         s.note(decision::passed_over, c.id,
-               s.label(c.id)
-                   + (is_relayed ? " reaches the leader only through another member"
-                                 : " has not caught up for " + in_ms(s.now - c.since))
-                   + ", so the next in line may take the seat");
+               formatted("{}{}, so the next in line may take the seat", s.label(c.id),
+                         is_relayed ? " reaches the leader only through another member"
+                                    : " has not caught up for " + in_ms(s.now - c.since)));
     }
     const auto& known = *s.view.committed.content;
     auto may = claimants(known, passed);
@@ -270,11 +271,11 @@ private:
     const bool open = open_seats(known) > 0;
     std::erase_if(claims_, [&](const claimant& c) {
       const auto* who = find(known, c.id);
-      const bool stands = who && in_line(*who) && !detail::is_among(known.voters, c.id);
-      return !detail::is_among(may, c.id) && !(open && stands && passed(c.id));
+      const bool stands = who && in_line(*who) && !std::ranges::contains(known.voters, c.id);
+      return !std::ranges::contains(may, c.id) && !(open && stands && passed(c.id));
     });
     for (auto id : may)
-      if (std::ranges::find(claims_, id, &claimant::id) == claims_.end())
+      if (!std::ranges::contains(claims_, id, &claimant::id))
         claims_.push_back({id, s.now});
     if (any_passed) // only the next in line would ask, and only after `catch_up_limit`
       for (auto id : may)
@@ -303,13 +304,12 @@ private:
   /// Tells the core which members to bring up to date: those that asked and may still get a seat,
   /// the `substitutes`, and those that may restore the spread.
   void track(const std::vector<member_id>& substitutes, bool is_timing, outbox& out) {
-    std::erase_if(asked_, [&](member_id id) {
-      return std::ranges::find(claims_, id, &claimant::id) == claims_.end();
-    });
+    std::erase_if(asked_,
+                  [&](member_id id) { return !std::ranges::contains(claims_, id, &claimant::id); });
     auto all = asked_;
     for (const auto* unasked : {&substitutes, &std::as_const(invited_)})
       for (auto id : *unasked)
-        if (!detail::is_among(all, id))
+        if (!std::ranges::contains(all, id))
           all.push_back(id);
     if (tracked_ && tracked_->claimants == all && tracked_->asking == asked_
         && tracked_->times_a_member == is_timing)
@@ -347,7 +347,7 @@ private:
       const auto leaving = signs.leaving_since(m.id);
       in.outlooks.push_back(
           {.id = m.id,
-           .asked = detail::is_among(asked_, m.id),
+           .asked = std::ranges::contains(asked_, m.id),
            .caught_up = peer && peer->caught_up,
            .in_contact = peer && peer->in_contact,
            .passed_over = passed_over(m.id, now),

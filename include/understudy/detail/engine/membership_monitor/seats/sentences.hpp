@@ -5,6 +5,7 @@
 /// Describes decisions about seats, as lines for the journal and as plain sentences for the page.
 
 #include <understudy/detail/base/core/members/member_name.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/engine/membership_monitor/seats/plan_result.hpp>
 #include <understudy/status/journal_line.hpp>
 
@@ -26,7 +27,7 @@ namespace understudy {
 /// Returns the plan as a sentence; empty for a plan that only waits for a commit.
 [[nodiscard]] inline std::string sentence_of(const plan_result& plan, const configuration& now) {
   const auto names = [&](std::vector<member_id> all, const std::vector<member_id>& except) {
-    std::erase_if(all, [&](member_id id) { return std::ranges::count(except, id) > 0; });
+    std::erase_if(all, [&](member_id id) { return std::ranges::contains(except, id); });
     return names_among(now.members, all);
   };
   switch (plan.reason) {
@@ -35,7 +36,7 @@ namespace understudy {
     const auto out = names(now.voters, plan.voters);
     if (in.empty())
       return "The group continues without " + out + ".";
-    return "The leader seats " + in + (out.empty() ? "." : " in place of " + out + ".");
+    return formatted("The leader seats {}{}", in, out.empty() ? "." : " in place of " + out + ".");
   }
   case plan_reason::settled:
     return "The group consists of " + names(now.voters, {}) + ".";

@@ -60,7 +60,7 @@ public:
   }
 
   [[nodiscard]] bool contains(member_id who) const {
-    return std::ranges::find(known_.members, who, &member_silence::who) != known_.members.end();
+    return std::ranges::contains(known_.members, who, &member_silence::who);
   }
 
   [[nodiscard]] std::vector<member_id> voters_of(const configuration& in) const {
@@ -100,7 +100,7 @@ private:
     const auto first = understudy_of(in, in, s.self);
     const bool lacks_voter = !voters_of(in).empty();
     for (const auto& m : in.members)
-      if ((is_among(in.voters, m.id) || m.id == first || (lacks_voter && in_line(m)))
+      if ((std::ranges::contains(in.voters, m.id) || m.id == first || (lacks_voter && in_line(m)))
           && m.id != s.self && !contains(m.id))
         s.out.send(m.id, known_);
   }

@@ -28,7 +28,7 @@ namespace understudy::detail {
                                                     member_id successor) {
   std::vector<member_id> all;
   for (const auto& m : in.members)
-    if (m.id == successor || (m.id != voter && is_among(in.voters, m.id)))
+    if (m.id == successor || (m.id != voter && std::ranges::contains(in.voters, m.id)))
       all.push_back(m.id);
   return all;
 }

@@ -51,7 +51,7 @@ public:
   [[nodiscard]] presence report(member_id self) const {
     auto all = own_;
     for (const auto& [id, known] : peers_)
-      if (misses(id, self) && !is_among(all.unheard, id))
+      if (misses(id, self) && !std::ranges::contains(all.unheard, id))
         all.unheard.push_back(id);
     return all;
   }
@@ -77,7 +77,7 @@ private:
 
   [[nodiscard]] bool misses(member_id who, member_id other) const {
     const auto found = peers_.find(who);
-    return found != peers_.end() && is_among(found->second.unheard, other);
+    return found != peers_.end() && std::ranges::contains(found->second.unheard, other);
   }
 
   std::map<member_id, peer> peers_;

@@ -121,7 +121,7 @@ inline void suppose(plan_input& in, configuration& content, const supposed& what
   const auto then = plan_if(in, {{who, fate::stops}});
   if (detail::stop_kind_of(in, who) != stop_kind::leave)
     return then.majority;
-  return then.majority && then.complete && !detail::is_among(then.voters, who);
+  return then.majority && then.complete && !std::ranges::contains(then.voters, who);
 }
 
 } // namespace understudy

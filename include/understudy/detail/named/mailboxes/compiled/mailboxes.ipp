@@ -5,6 +5,7 @@
 /// Defines the commands, queries and deadlines of `mailboxes`.
 
 #include <understudy/detail/base/core/errors/old_texts.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/named/mailboxes/host_rules.hpp>
 #include <understudy/detail/named/mailboxes/journal_rules.hpp>
@@ -42,7 +43,7 @@ UNDERSTUDY_SEAM mailboxes::~mailboxes() = default;
 
 UNDERSTUDY_SEAM void mailboxes::require_version(std::uint32_t needed) const {
   if (all_.format < needed)
-    refuse("the command needs version " + std::to_string(needed) + " of mailboxes");
+    refuse(formatted("the command needs version {} of mailboxes", needed));
 }
 
 UNDERSTUDY_SEAM void mailboxes::note_renewal(holder_id host, const applied_at& at) {
@@ -142,13 +143,13 @@ UNDERSTUDY_SEAM fencing_token mailboxes::apply(const mail::join& c, const applie
   if (const auto token = apply(mail::renew{c.host, c.lease}, at); token.value != 0)
     return token;
   if (c.version < all_.version)
-    throw refusal{detail::caused_by(detail::cause::host_too_old, errc::rejected,
-                                    "the host knows version " + std::to_string(c.version)
-                                        + " of the kinds, but version "
-                                        + std::to_string(all_.version) + " is in use",
-                                    all_.version)};
+    throw refusal{detail::caused_by(
+        detail::cause::host_too_old, errc::rejected,
+        formatted("the host knows version {} of the kinds, but version {} is in use", c.version,
+                  all_.version),
+        all_.version)};
   if (all_.slots.hosts().size() >= mail::slot_count)
-    refuse("there are already " + std::to_string(mail::slot_count) + " hosts");
+    refuse(formatted("there are already {} hosts", mail::slot_count));
   if (all_.is_new())
     all_.version = c.version;
   note_renewal(c.host, at);
@@ -414,16 +415,15 @@ UNDERSTUDY_SEAM mail::erase_many::reply mailboxes::apply(const erase_many& c,
 
 UNDERSTUDY_SEAM mail::usage mailboxes::apply(const raise_version& c, const applied_at& at) {
   if (all_.slots.hosts().empty())
-    throw refusal{detail::caused_by(detail::cause::no_host_knows, errc::rejected,
-                                    "no host runs that knows version " + std::to_string(c.version)
-                                        + " of the kinds",
-                                    c.version)};
+    throw refusal{detail::caused_by(
+        detail::cause::no_host_knows, errc::rejected,
+        formatted("no host runs that knows version {} of the kinds", c.version), c.version)};
   for (const auto& [id, host] : all_.slots.hosts())
     if (host.version < c.version) {
       const auto label = all_.takeovers.of(id).origin.label; // always empty in version 1
       throw refusal{detail::caused_by(detail::cause::old_host_runs, errc::rejected,
-                                      "a host knows only version " + std::to_string(host.version)
-                                          + " of the kinds" + (label.empty() ? "" : ": " + label),
+                                      formatted("a host knows only version {} of the kinds{}",
+                                                host.version, label.empty() ? "" : ": " + label),
                                       host.version)};
     }
   if (all_.format >= 7 && c.version > all_.version)

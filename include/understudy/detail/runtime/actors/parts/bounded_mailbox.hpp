@@ -5,6 +5,7 @@
 /// Limits the messages that wait for a slow part. The senders never wait.
 
 #include <understudy/api/caf_errors.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/runtime/actors/shell/message_types.hpp>
 #include <understudy/detail/runtime/parts/running_part.hpp>
 
@@ -84,9 +85,9 @@ private:
   }
 
   void report_overflow() const {
-    const part_failed why{limit_.part_name, "it is too slow, and its backlog_max of "
-                                                + std::to_string(limit_.messages_max)
-                                                + " messages is reached"};
+    const part_failed why{limit_.part_name,
+                          formatted("it is too slow, and its backlog_max of {} messages is reached",
+                                    limit_.messages_max)};
     post_from_outside(limit_.supervisor, supervisor_control{component_broke{why.what()}});
   }
 

@@ -76,7 +76,7 @@ public:
     const std::lock_guard lock{mutex_};
     before = registered(system, *key);
     for (std::size_t i = 0; i < actor_kind_count; ++i)
-      if (before[i] && std::ranges::find(actors, before[i]) != actors.end())
+      if (before[i] && std::ranges::contains(actors, before[i]))
         system.registry().erase(registry_name(*key + i));
   }
 

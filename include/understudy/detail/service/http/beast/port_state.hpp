@@ -4,6 +4,7 @@
 /// \file
 /// The state that the connections of one port share. Only the thread of the loop uses it.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/service/http/cors_rules.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/http_limits.hpp>
@@ -92,7 +93,7 @@ struct port_state {
     ++counters.answers[5];
     if (clock::now() >= complain_at[which] && trouble) {
       complain_at[which] = clock::now() + complaint_interval;
-      trouble("refuses requests (" + std::to_string(count) + " so far): " + reason(of), false);
+      trouble(formatted("refuses requests ({} so far): {}", count, reason(of)), false);
     }
     return error_answer("overloaded", reason(of) + "; try again later", retry);
   }
@@ -102,13 +103,12 @@ struct port_state {
         && limits.descriptor_end != SIZE_MAX)
       return "the process is near its limit of open files";
     if (of == http_shortage::connections)
-      return "the port already serves " + std::to_string(limits.connections_max) + " connections";
+      return formatted("the port already serves {} connections", limits.connections_max);
     if (of == http_shortage::streams)
-      return "the node already serves " + std::to_string(limits.streams_max) + " streams";
+      return formatted("the node already serves {} streams", limits.streams_max);
     if (messages.bytes <= messages.bytes_max)
-      return "incomplete headers already use " + std::to_string(heads.bytes_max) + " bytes";
-    return "open requests and responses already use " + std::to_string(limits.buffered_bytes_max)
-           + " bytes";
+      return formatted("incomplete headers already use {} bytes", heads.bytes_max);
+    return formatted("open requests and responses already use {} bytes", limits.buffered_bytes_max);
   }
 };
 

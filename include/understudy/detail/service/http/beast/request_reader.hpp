@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/text/cut_text.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/detail/service/http/error_answer.hpp>
 #include <understudy/detail/service/http/http_limits.hpp>
@@ -84,7 +85,7 @@ private:
     else if (end != input.npos)
       return parse_head(input.substr(0, end + 4));
     else if (allowed.size() == limits_.header_bytes_max)
-      refuse("undecodable", "the headers exceed " + std::to_string(allowed.size()) + " bytes");
+      refuse("undecodable", formatted("the headers exceed {} bytes", allowed.size()));
     searched_ = allowed.size() - std::min<std::size_t>(allowed.size(), 3);
     return 0;
   }
@@ -108,8 +109,8 @@ private:
       return 0;
     const auto used = parse(input);
     if (!is_done() && input.size() - used > limits_.line_bytes_max)
-      refuse("undecodable", "the header of a chunk or the trailers exceed "
-                                + std::to_string(limits_.line_bytes_max) + " bytes");
+      refuse("undecodable", formatted("the header of a chunk or the trailers exceed {} bytes",
+                                      limits_.line_bytes_max));
     return used;
   }
 
@@ -117,8 +118,7 @@ private:
     beast::error_code failed;
     const auto used = put(boost::asio::const_buffer{input.data(), input.size()}, failed);
     if (failed == error::body_limit)
-      refuse("too_large",
-             "the body has more than " + std::to_string(limits_.body_bytes_max) + " bytes");
+      refuse("too_large", formatted("the body has more than {} bytes", limits_.body_bytes_max));
     else if (failed == error::bad_transfer_encoding // the codes for the length depend on Boost
              || (failed && failed.message().ends_with("Content-Length")))
       refuse("undecodable", std::string{"the length of the body is invalid; "} + ambiguous_length);
@@ -133,8 +133,7 @@ private:
       if (line.starts_with(' ') || line.starts_with('\t'))
         refuse("undecodable", "a header must not continue on a second line");
       if (line.size() >= limits_.line_bytes_max)
-        refuse("undecodable",
-               "a header exceeds " + std::to_string(limits_.line_bytes_max) + " bytes");
+        refuse("undecodable", formatted("a header exceeds {} bytes", limits_.line_bytes_max));
     }
   }
 
@@ -185,7 +184,7 @@ private:
                     "'" + understudy::detail::cut_text(request_.method, 80) + "' is not a method");
     if (target_.size() > limits_.line_bytes_max) {
       refuse("too_large",
-             "the path and the query exceed " + std::to_string(limits_.line_bytes_max) + " bytes");
+             formatted("the path and the query exceed {} bytes", limits_.line_bytes_max));
       refusal_->status = 414;
       return;
     }
@@ -193,9 +192,8 @@ private:
     if (!target)
       return refuse("undecodable", target.error().detail);
     if (target->path.size() > limits_.path_bytes_max)
-      return refuse("too_large", "the path has " + std::to_string(target->path.size())
-                                     + " bytes; the maximum is "
-                                     + std::to_string(limits_.path_bytes_max));
+      return refuse("too_large", formatted("the path has {} bytes; the maximum is {}",
+                                           target->path.size(), limits_.path_bytes_max));
     request_.path = std::move(target->path);
     request_.query = std::move(target->query);
   }

@@ -4,6 +4,7 @@
 /// \file
 /// Writes the head of a response, and the chunks of a stream.
 
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/text/plain_text.hpp>
 #include <understudy/http/http_message.hpp>
 
@@ -12,8 +13,6 @@
 #include <array>
 #include <charconv>
 #include <chrono>
-#include <ctime>
-#include <iomanip>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,13 +28,12 @@ struct response_framing {
 
 /// Returns the current time for the header `Date`.
 [[nodiscard]] inline std::string_view http_date() {
-  thread_local std::time_t second = -1;
+  using namespace std::chrono;
+  thread_local sys_seconds second;
   thread_local std::string text;
-  if (const auto now = std::time(nullptr); now != second) {
+  if (const auto now = floor<seconds>(system_clock::now()); now != second) {
     second = now;
-    std::tm parts{};
-    text = understudy::detail::plainly_printed(
-        std::put_time(::gmtime_r(&now, &parts), "%a, %d %b %Y %H:%M:%S GMT"));
+    text = formatted("{:%a, %d %b %Y %T} GMT", now);
   }
   return text;
 }
@@ -54,7 +52,7 @@ struct response_framing {
   add("Date", http_date());
   add("Connection", how.idle_max ? "keep-alive" : "close");
   if (how.idle_max)
-    add("Keep-Alive", "timeout=" + std::to_string(how.idle_max->count()));
+    add("Keep-Alive", formatted("timeout={}", how.idle_max->count()));
   if (!what.type.empty())
     add("Content-Type", what.type);
   if (how.chunked)

@@ -5,6 +5,7 @@
 /// Implements subscribers.hpp.
 
 #include <understudy/api/public_messages.hpp>
+#include <understudy/detail/base/core/text/formatted.hpp>
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/cluster/replica/thrown_by.hpp>
 #include <understudy/detail/structures/topics/feed/subscribers.hpp>
@@ -26,8 +27,8 @@ inline void decode_batch(event_batch& batch, event_decoder decode) {
       continue;
     auto value = decode(one);
     if (!value) {
-      batch.ended = {value.error().code,
-                     "event " + std::to_string(one.number.value) + ": " + value.error().detail};
+      batch.ended
+          = {value.error().code, formatted("event {}: {}", one.number.value, value.error().detail)};
       batch.next.number = one.number.previous();
       batch.events = std::make_shared<shared_events>(batch.events->begin(), i);
       return;
