@@ -17,11 +17,15 @@ namespace understudy {
 
 /// The freshness that a query requires.
 struct read_options {
+  /// The freshness of the reply: `linearizable`, `session` or `local`. See
+  /// docs/start/concepts.md#reads.
   enum consistency consistency = consistency::linearizable;
-  log_index at_least
-      = {};               ///< for `consistency::session`: the newest `receipt::index` of the caller
-  interval age_max{0};    ///< for `consistency::local`: maximum age of the data; 0: no limit
-  bool at_leader = false; ///< for `consistency::linearizable`: the leader runs the query
+  /// Index that a `session` read must see, such as your newest `receipt::index`.
+  log_index at_least = {};
+  /// Maximum age of the data for a `local` read. 0 means no limit.
+  interval age_max{0};
+  /// Lets the leader run a `linearizable` query.
+  bool at_leader = false;
 };
 
 namespace detail {

@@ -20,9 +20,13 @@ class watch_reader;
 } // namespace wire
 
 struct watch_options {
-  /// The leader serves the changes that the watcher's node has lost. A client tries all nodes.
+  /// Asks the leader for changes that the watcher's node no longer has.
+  ///
+  /// A client tries all nodes anyway.
   bool also_leader = false;
-  /// Size after which a batch gets no more changes. Over a connection it is at most the default.
+  /// Size after which a batch gets no more changes.
+  ///
+  /// Over a connection it is at most the default.
   std::size_t batch_bytes = std::size_t{1} << 20;
 };
 

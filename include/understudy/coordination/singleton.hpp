@@ -38,18 +38,29 @@
 namespace understudy::structures {
 
 template <class Key = std::string> struct singleton_options {
-  Key key = {}; ///< of the lock. It is equal on all nodes
-  /// Time for which a dead node blocks the singleton. At least 100 ms, and well above the time of
-  /// an election, because the actor is killed if its lease is not renewed.
+  /// Key of the singleton's lock, which must be equal on all nodes.
+  Key key = {};
+  /// Time for which a dead node blocks the singleton. It should far exceed an election, because an
+  /// expired lease kills the actor.
+  ///
+  /// At least 100 ms.
   interval lease = std::chrono::seconds{10};
-  /// Time for the actor to end after its exit message. Then it is killed, and its lease expires.
+  /// Time for the actor to finish after its exit message, before it is killed.
+  ///
+  /// The lease of a killed actor expires.
   interval stop_limit = std::chrono::seconds{5};
-  /// Time after the end of the actor until its node waits for the lease again. It doubles with each
-  /// run that is shorter than `pause_max`. At least 1 ms.
+  /// Pause after the actor exits, before its node competes again. It doubles with each short run.
+  ///
+  /// At least 1 ms. A run is short if it takes less than `pause_max`.
   interval pause_min = std::chrono::milliseconds{100};
+  /// Maximum pause after the actor exits.
   interval pause_max = std::chrono::seconds{30};
-  std::string label = {}; ///< describes the holder in the reply to `describe`; default: node's name
-  log_sink log = log_to_stderr; ///< takes warnings, such as a failure of the actor; may be empty
+  /// Describes the holder in the reply to `describe`, in place of the node's name.
+  std::string label = {};
+  /// Receives warnings, such as a failure of the actor.
+  ///
+  /// It may be empty.
+  log_sink log = log_to_stderr;
 };
 
 namespace detail {

@@ -29,54 +29,146 @@ enum class errc : std::uint8_t {
   none = 0,
   // This attempt was certainly not applied, unless `is_reply_lost` or `declined`. With
   // `session_unknown`, `already_answered` and `sequence_reused`, an earlier attempt may have been.
-  invalid_option = 1,       ///< options are invalid or in conflict; the text names them
-  cluster_exists = 2,       ///< a cluster's only member met another cluster of its service
-  another_founder = 3,      ///< another node was started with `found` set, and goes first
-  cluster_mismatch = 4,     ///< the peer or the directory belongs to another cluster
-  duplicate_id = 5,         ///< a member with this id, from another start, is in the roster
-  no_seed_answers = 6,      ///< none of the seeds answered in time
-  removed = 7,              ///< this incarnation has left the roster and cannot rejoin
-  too_large = 8,            ///< the command, or what it would store, is over its limit
-  overloaded = 9,           ///< a bounded queue is full; try again after `retry_after`
-  no_leader = 10,           ///< the cluster has no leader at the moment
-  not_leader = 11,          ///< the node is not the leader; `leader` may name the leader
-  stopped = 12,             ///< the node is stopped
-  rejected = 13,            ///< the state machine refused the request, or its query threw
-  machine_stopped = 14,     ///< this node's state machine has stopped; the text has the reason
-  undecodable = 15,         ///< the bytes are not a valid command, query or snapshot
-  session_unknown = 16,     ///< no such session: expired, closed, or never opened
-  too_many_sessions = 17,   ///< the cluster's session limit is reached
-  sequence_reused = 18,     ///< a request number or an idempotency key belongs to another request
-  already_answered = 19,    ///< a request number below `answered_below`: its reply is gone
-  not_applied = 20,         ///< the number was settled as never to be applied
-  reply_too_large = 21,     ///< applied, but the reply was too large to store
-  stale = 22,               ///< a local read is older than the caller allowed
-  settings_differ = 23,     ///< the cluster runs with other settings than this node was given
-  busy = 24,                ///< a change of the same kind is under way
-  timed_out = 25,           ///< a wait reached its limit; no write is in doubt
-  version_unsupported = 26, ///< a build lacks the required protocol or state machine version
-  node_broken = 27,         ///< an invariant broke and this node stopped itself
-  not_admitted = 28,        ///< the admission policy refused the node; the text has the reason
-  storage_missing = 29,     ///< there is no such directory
-  storage_in_use = 30,      ///< a running process holds the directory
-  storage_foreign = 31,     ///< the directory has content that this node did not write
-  storage_damaged = 32,     ///< a file is corrupt; the text has the position
-  storage_full = 33,        ///< no space is left on the disk
-  storage_failed = 34,      ///< a file system call failed; the text names it
-  format_unsupported = 35,  ///< the files were written by a newer release
-  quorum_intact = 36,       ///< a majority of the voters remains, so no recovery is needed
-  not_trusted = 37,         ///< the peer's identity was not proved; the text has the reason
-  version_not_in_use = 38,  ///< the command needs a state machine version that is not in use yet
-  service_mismatch = 39,    ///< the peer or the directory belongs to another service
-  directory_copied = 40, ///< another process has this node's identity, and a copy of its directory
-  directory_outdated
-  = 41,              ///< the directory is an old copy, which lacks what the node has confirmed
-  history_lost = 42, ///< the node no longer has the changes that a watcher needs
-  out_of_order = 43, ///< an earlier command is missing at the leader; callers never receive this
-  reply_purged = 44, ///< applied, but `nodectl purge` has deleted the reply
-  declined = 45,     ///< applied, and its handler has ended with `named::decline`
+  /// An option, argument, parameter or header is invalid. The text names it.
+  invalid_option = 1,
+  /// `bootstrap` reached an existing cluster, or a cluster's only member met another cluster of its
+  /// service. See docs/reference/membership.md#restarts.
+  cluster_exists = 2,
+  /// Another node with `found` bootstraps the cluster. Wait for it.
+  another_founder = 3,
+  /// The peer or the directory belongs to another cluster.
+  cluster_mismatch = 4,
+  /// Two processes have the same id, or two bootstrapping nodes the same name. Stop one.
+  duplicate_id = 5,
+  /// No seed replied. Start the seeds, or correct their addresses.
+  no_seed_answers = 6,
+  /// The node is no longer a member. Use another node.
+  ///
+  /// This incarnation has left the roster. The node can rejoin only under a new id.
+  removed = 7,
+  /// The request, its data or a query's reply exceeds a limit. See
+  /// docs/reference/guarantees.md#the-size-of-a-call.
+  ///
+  /// Split the request, or raise the limit.
+  too_large = 8,
+  /// Too many calls are open, a buffer or mailbox is full, or a burst leaves no time before the
+  /// deadline. Retry later, with fewer calls at once. See docs/operating/troubleshooting.md#bursts.
+  ///
+  /// Wait for `retry_after`. A retry in your own session may need a new number.
+  overloaded = 9,
+  /// The node cannot reach a leader. Retry after a pause.
+  no_leader = 10,
+  /// Only the leader accepts this request. `failure::leader` or `detail` may name it.
+  not_leader = 11,
+  /// The node or the wait was stopped. Use another node.
+  stopped = 12,
+  /// The state machine or a gate refused the request, or a query or snapshot threw.
+  rejected = 13,
+  /// The state machine cannot apply an entry. See
+  /// docs/operating/rescue.md#all-commands-fail-with-machine_stopped.
+  ///
+  /// The text has the reason.
+  machine_stopped = 14,
+  /// This build cannot parse the request or snapshot. Correct the body, or update the program.
+  undecodable = 15,
+  /// The session expired, was closed, or belongs to another cluster. Check with a query whether an
+  /// earlier attempt was applied.
+  session_unknown = 16,
+  /// Too many sessions are open. Close some, or raise `sessions_max`.
+  ///
+  /// The sessions of nodes count, but are never refused.
+  too_many_sessions = 17,
+  /// A request with other content used this number or idempotency key. Give each request its own.
+  ///
+  /// A retry must keep the content of its request.
+  sequence_reused = 18,
+  /// The request's number is below `answered_below`, so its reply is gone.
+  already_answered = 19,
+  /// The command with this number will never be applied. Use a new number.
+  not_applied = 20,
+  /// The command was applied, but its reply is too large. Read the result with a query.
+  ///
+  /// The reply exceeds `session_bytes_max` or the limit of a connection.
+  reply_too_large = 21,
+  /// The node's data is older than the caller allows. Retry, or use another node.
+  stale = 22,
+  /// The cluster's settings override this node's `rules`.
+  settings_differ = 23,
+  /// A similar change is in progress, or old data is being opened. Retry after a pause.
+  ///
+  /// See docs/internals/rules.md#opening-old-data.
+  busy = 24,
+  /// A read or a wait timed out, and no write is in doubt.
+  timed_out = 25,
+  /// A build or a peer is too old, or its types would misread the data. See
+  /// docs/developing/evolving.md#a-node-refuses-your-build.
+  version_unsupported = 26,
+  /// The node stopped after an internal error or a failed part. Restart it.
+  node_broken = 27,
+  /// The admission policy refused the node.
+  ///
+  /// The text has the reason.
+  not_admitted = 28,
+  /// The directory does not exist, so create or mount it. If a running node lost its files, take a
+  /// backup before you restart it. See docs/operating/storage.md#files-were-removed.
+  storage_missing = 29,
+  /// Another process or node uses the directory.
+  storage_in_use = 30,
+  /// The directory has files of another program or node.
+  storage_foreign = 31,
+  /// A file is missing or damaged. Replace the node. See
+  /// docs/operating/storage.md#a-directory-is-damaged.
+  ///
+  /// The text has the position.
+  storage_damaged = 32,
+  /// Disk space or file descriptors ran out, or snapshots keep failing. See
+  /// docs/operating/storage.md#snapshots-fail.
+  storage_full = 33,
+  /// A system call failed. The text names it.
+  storage_failed = 34,
+  /// A newer release wrote the files. Start that release.
+  format_unsupported = 35,
+  /// A majority of the voters remains. Start them instead of recovering.
+  quorum_intact = 36,
+  /// The peer's certificate or cluster key was refused. See docs/operating/access.md#between-nodes.
+  ///
+  /// The text has the reason.
+  not_trusted = 37,
+  /// The request needs a newer version than the cluster, a node or a host has. Finish the update.
+  /// See docs/operating/updating.md.
+  version_not_in_use = 38,
+  /// The peer or the data belongs to another service. If you renamed the state machine, declare the
+  /// old name as `service_name`.
+  service_mismatch = 39,
+  /// Another process used a copy of the directory. Restart the node. See
+  /// docs/reference/membership.md#with-a-copied-directory.
+  ///
+  /// It then joins under a new id.
+  directory_copied = 40,
+  /// The directory is an old copy. Restart the node.
+  ///
+  /// The copy does not have all that the node has confirmed. A service restarts its node by itself.
+  directory_outdated = 41,
+  /// The node no longer has the changes or events that you follow. Read the data again.
+  history_lost = 42,
+  /// Callers never receive this code, because the library resends the command.
+  ///
+  /// An earlier command is missing at the leader.
+  out_of_order = 43,
+  /// The command was applied, but `nodectl purge` deleted its reply.
+  ///
+  /// A client of 0.11.0 gets `reply_too_large`.
+  reply_purged = 44,
+  /// The handler committed its changes, and returned this error. See
+  /// docs/developing/named-actors.md#decline-after-an-effect.
+  ///
+  /// The handler ended with `named::decline`. A client of 0.11.0 gets `reply_too_large`.
+  declined = 45,
   // The request may have been applied.
-  outcome_unknown = 64, ///< the deadline passed, or the node stopped, with the request in flight
+  /// The deadline passed, the node stopped, or the message was set aside. The command may have been
+  /// applied, so retry only with an id, a condition or a session. See
+  /// docs/developing/retries.md#retry-a-command.
+  outcome_unknown = 64,
 };
 
 namespace detail {

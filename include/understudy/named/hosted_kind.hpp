@@ -36,22 +36,34 @@ namespace understudy::structures {
 class mailboxes;
 
 struct kind_options {
-  std::vector<std::string> always_on = {}; ///< names that run without a message, and never idle
-  /// Number of failed attempts after which a message is set aside, from 1 to 1,000,000.
+  /// Names whose actors run without a message, and never stop for idleness.
+  std::vector<std::string> always_on = {};
+  /// Number of failed attempts after which a message is set aside.
+  ///
+  /// From 1 to 1,000,000.
   std::uint32_t attempts = 3;
-  /// Times after the first failed attempt, the second, and so on. The last time repeats.
+  /// Pauses after the first failed attempt, the second, and so on. The last pause repeats.
   std::vector<interval> pauses = {std::chrono::seconds{1}, std::chrono::seconds{5}};
-  /// An error in a message without a caller counts as a failed attempt.
+  /// Counts a handler's error as a failed attempt if no caller waits for it.
   bool retries_errors = false;
-  /// Maximum number of blocking handlers that run in one host, from 1 to 10,000.
+  /// Maximum number of blocking handlers that run in one host. See
+  /// docs/reference/named-actors.md#blocking-handlers.
+  ///
+  /// From 1 to 10,000.
   std::size_t threads_max = 256;
-  /// A name begins its next message before the last result has committed. If that result fails, the
-  /// later messages run again. So set it only if the handlers have no effect outside the cluster.
-  /// Tasks and blocking handlers still wait, and so do those that can return a promise.
+  /// Begins a name's next message before the last result has committed. Use it only for handlers
+  /// without outside effects.
+  ///
+  /// If that result fails, the later messages run again. Tasks and blocking handlers still wait,
+  /// and so do those that can return a promise.
   bool runs_ahead = false;
-  /// Maximum number of entries in all fields of one name that are stored by entry, up to 10^9.
+  /// Maximum number of entries of one name, up to 10^9. See docs/developing/large-actors.md.
+  ///
+  /// It counts all fields that are stored by entry.
   std::uint32_t entries_max = 1'000'000;
-  /// Maximum number of timers of one name, up to 100,000. `named::erase` cancels all in one step.
+  /// Maximum number of timers of one name, up to 100,000.
+  ///
+  /// `named::erase` cancels all in one step.
   std::uint32_t timers_max = 10'000;
 };
 

@@ -36,25 +36,36 @@ inline constexpr interval stop_limit_default = std::chrono::seconds{5} + interva
 } // namespace detail
 
 struct host_options {
-  /// Maximum time for which a dead host blocks its names. At least 100 ms. While it has lapsed, no
-  /// handler begins. The actors are killed if the cluster does not confirm it within 30 s.
+  /// Maximum time for which a dead host blocks its names. See
+  /// docs/reference/named-actors.md#leases.
+  ///
+  /// At least 100 ms. While the lease has lapsed, no handler begins. The actors are killed if the
+  /// cluster does not confirm it within 30 s.
   interval lease = std::chrono::seconds{10};
-  /// Time from the start of a handler, after which its actor is killed and the attempt counts.
+  /// Time after which a running handler is killed, which counts as a failed attempt.
   interval handle_limit = std::chrono::seconds{30};
-  interval idle_limit = std::chrono::minutes{2}; ///< time without a message until an actor stops
-  /// Time for the current message of a host that stops. Then the message runs again elsewhere. The
-  /// default is 5 s, and in a service its `stop_limit`.
+  /// Time without a message after which an actor stops.
+  interval idle_limit = std::chrono::minutes{2};
+  /// Time for a running handler when its host stops. A service defaults to `--stop-limit`.
+  ///
+  /// After that time, the message runs again elsewhere. The default outside a service is 5 s.
   interval stop_limit = detail::stop_limit_default;
-  /// Number of actors beyond which idle actors stop. While so many are busy, other names wait.
+  /// Number of actors beyond which idle actors stop. If all are busy, other names wait.
   std::size_t active_max = 10'000;
-  /// Takes warnings, such as a failed attempt; may be empty. In a service, the default stands for
-  /// the service's log.
+  /// Receives warnings, such as a failed attempt. A service defaults to its own log.
+  ///
+  /// It may be empty.
   log_sink log = log_to_stderr;
-  /// The names of this host wait for its lease even if its process is silent, or seems to have
-  /// ended. So no handler overlaps its new attempt during that lease.
+  /// Other hosts wait for this host's lease to expire even if its process seems dead.
+  ///
+  /// This also holds if the process is silent, so no handler overlaps its new attempt during that
+  /// lease.
   bool keeps_lease = false;
-  /// The version of all kinds, with the effects of `understudy::service_version`. 0: that of the
-  /// combined machine, if it declares one.
+  /// The version of a service that has no combined state machine. See
+  /// docs/reference/versions.md#the-version-of-a-service.
+  ///
+  /// It is the version of all kinds, with the effects of `understudy::service_version`. 0: that of
+  /// the combined machine, if it declares one.
   std::uint32_t service_version = 0;
 };
 

@@ -13,57 +13,87 @@ namespace understudy {
 /// Times and limits of one node's raft core. Different times on different nodes are safe, but may
 /// slow down failover.
 struct core_options {
-  /// Time between heartbeats; > 0 and less than `suspect_after`.
+  /// Time between the leader's heartbeats. It must be less than `suspect_after`.
+  ///
+  /// It must be positive.
   interval heartbeat = std::chrono::milliseconds{50};
-  /// Time without contact with the leader after which the campaign schedule starts; at most
-  /// `election_timeout_min`. Until then a voter refuses candidates. Read leases extend this time,
-  /// see abstention.hpp.
+  /// Time after which a silent leader is replaced, at most `election_timeout_min`.
+  ///
+  /// The campaign schedule starts then. Until then a voter refuses candidates. Read leases extend
+  /// this time, see abstention.hpp.
   interval suspect_after = std::chrono::milliseconds{300};
-  /// Minimum of the random election timeout, which is the fallback for the campaign schedule.
+  /// Minimum of the random election timeout.
+  ///
+  /// That timeout is the fallback for the campaign schedule.
   interval election_timeout_min = std::chrono::milliseconds{300};
-  /// Maximum of the random election timeout, which is drawn again for each wait.
+  /// Maximum of the random election timeout.
+  ///
+  /// That timeout is drawn again for each wait.
   interval election_timeout_max = std::chrono::milliseconds{600};
-  interval campaign_step
-      = std::chrono::milliseconds{5}; ///< time between two turns of the schedule; > 0
-  /// Maximum time for which proposals wait during a leadership transfer; > 0. If commits are
-  /// slower, the leader allows the time of two commits, up to `suspect_after`.
+  /// Advanced: time between the campaigns of two nodes after the loss of a leader; > 0.
+  interval campaign_step = std::chrono::milliseconds{5};
+  /// Advanced: maximum time for which proposals wait during a leadership transfer; > 0. If commits
+  /// are slower, the leader allows the time of two commits, up to `suspect_after`.
   interval transfer_limit = std::chrono::milliseconds{50};
+  /// Maximum time for which a busy leader holds back a commit index, so that followers apply in
+  /// batches. 0 turns this off.
+  ///
   /// If proposals follow each other within this time, the leader sends a new commit index with the
-  /// next entries, and followers apply in batches. Each waits at most this long, or for a
-  /// heartbeat. Commands and linearizable queries never wait for it. 0: off.
+  /// next entries, or with a heartbeat. Commands and linearizable queries never wait for it.
   interval commit_delay = std::chrono::milliseconds{1};
 
-  std::size_t append_entries_max = 1'024; ///< maximum entries in one message; > 0
-  /// Maximum bytes of entries in one message; > 0. A single entry may exceed it.
+  /// Advanced: maximum entries in one message; > 0.
+  std::size_t append_entries_max = 1'024;
+  /// Advanced: maximum bytes of entries in one message; > 0. A single entry may exceed it.
   std::size_t append_bytes_max = 1 << 20;
-  std::size_t window_entries = 16'384;          ///< maximum entries in flight to a peer; > 0
-  std::size_t window_bytes = 16 << 20;          ///< maximum bytes in flight to a peer; > 0
-  std::size_t uncommitted_bytes_max = 64 << 20; ///< beyond it proposals are `overloaded`; > 0
-  std::size_t apply_window = 16'384;            ///< maximum entries queued at the replica; > 0
-  std::size_t catch_up_gap = 1'024;             ///< maximum lag in entries that counts as caught up
-  std::size_t pullers_max = 1'024;              ///< maximum number of waiting pull requests; > 0
+  /// Advanced: maximum entries in flight to a peer; > 0.
+  std::size_t window_entries = 16'384;
+  /// Maximum size of the entries in flight to one peer.
+  ///
+  /// It must be positive.
+  std::size_t window_bytes = 16 << 20;
+  /// Size of the uncommitted entries beyond which commands fail with `overloaded`.
+  ///
+  /// It must be positive.
+  std::size_t uncommitted_bytes_max = 64 << 20;
+  /// Advanced: maximum number of entries queued for the state machine; > 0.
+  std::size_t apply_window = 16'384;
+  /// Advanced: maximum lag in entries that counts as caught up.
+  std::size_t catch_up_gap = 1'024;
+  /// Advanced: maximum number of waiting pull requests; > 0.
+  std::size_t pullers_max = 1'024;
 
-  /// Maximum growth of the log in bytes before the node takes a snapshot; > 0. If the last snapshot
-  /// is larger, its size is the maximum.
+  /// The node takes a snapshot when its log has grown by this size, or by the last snapshot's size
+  /// if that is larger.
+  ///
+  /// It must be positive.
   std::size_t snapshot_after_bytes = 4 << 20;
-  std::size_t snapshot_chunk_bytes = 1 << 20; ///< maximum size of a chunk; > 0
-  /// Maximum size of a snapshot that a node receives into its memory; > 0. A node that receives
-  /// into a file has no limit.
+  /// Advanced: maximum size of one piece of a snapshot transfer; > 0.
+  std::size_t snapshot_chunk_bytes = 1 << 20;
+  /// Maximum size of a snapshot that a node receives into memory. A file has no limit.
+  ///
+  /// It must be positive.
   std::size_t snapshot_bytes_max = std::size_t{4} << 30;
-  std::size_t retain_entries = 4'096;      ///< covered entries kept for lagging nodes
-  std::size_t retain_bytes_max = 32 << 20; ///< maximum kept for slow pullers and peers
+  /// Number of entries before a snapshot that a node keeps for lagging nodes.
+  std::size_t retain_entries = 4'096;
+  /// Maximum size of the entries that a node keeps in memory for lagging nodes.
+  std::size_t retain_bytes_max = 32 << 20;
 
-  /// Bytes of the log that a node keeps in memory if it can read older entries from its files.
+  /// Size of the log that a node keeps in memory if it can read older entries from its files.
   std::size_t tail_bytes = 16 << 20;
 
-  /// Size of the last snapshot from which voters take turns to write the next one. Applies only if
-  /// the state machine has no `freeze()`.
+  /// Advanced: size of the last snapshot from which voters take turns to write the next one.
+  /// Applies only if the state machine has no `freeze()`.
   std::size_t snapshot_turn_bytes = 8 << 20;
-  /// Maximum time for which the turn of one voter delays the snapshots of the others; > 0.
+  /// Advanced: maximum time for which the turn of one voter delays the snapshots of the others; >
+  /// 0.
   interval snapshot_turn_limit = std::chrono::seconds{30};
 
-  /// Size of the log after the last snapshot at which a leader refuses commands, if its state
-  /// machine cannot write a snapshot; > 0. The log may also reach twice the size of that snapshot.
+  /// Size of the log at which the leader refuses commands while snapshots fail. See
+  /// docs/operating/storage.md#snapshots-fail.
+  ///
+  /// It counts from the last snapshot, and must be positive. The log may also reach twice the size
+  /// of that snapshot.
   std::size_t log_bytes_max = 256 << 20;
 };
 

@@ -18,18 +18,35 @@ namespace understudy {
 
 /// Limits and times for open calls, for nodes and clients.
 struct call_options {
-  std::size_t calls_max = 16'384;        ///< maximum of open calls, then `overloaded`; 1 to 2^19
-  std::size_t bytes_max = 64 << 20;      ///< size of all open calls, then `overloaded`; > 0
-  std::size_t batch_max = 1'024;         ///< maximum of requests or replies in a message; > 0
-  std::size_t batch_bytes_max = 1 << 20; ///< maximum size of a message with several; > 0
-  interval deadline_default = std::chrono::seconds{10}; ///< for calls without one; > 0
-  interval deadline_max = std::chrono::minutes{10};     ///< maximum; longer ones are shortened
-  /// Time for which a sender waits for the reply after the request's deadline; not negative. The
-  /// peer can then still report that it has not applied the request.
+  /// Number of open calls beyond which new calls fail with `overloaded`.
+  ///
+  /// From 1 to 2^19.
+  std::size_t calls_max = 16'384;
+  /// Size of all open calls beyond which new calls fail with `overloaded`. See
+  /// docs/reference/guarantees.md#waiting-for-space.
+  ///
+  /// It must be positive, and includes a reserve for peers. A single larger call fails with
+  /// `too_large`.
+  std::size_t bytes_max = 64 << 20;
+  /// Advanced: maximum of requests or replies in a message; > 0.
+  std::size_t batch_max = 1'024;
+  /// Advanced: maximum size of a message with several requests or replies; > 0.
+  std::size_t batch_bytes_max = 1 << 20;
+  /// Deadline of a call that does not set its own.
+  ///
+  /// It must be positive.
+  interval deadline_default = std::chrono::seconds{10};
+  /// Maximum deadline of a call. Longer deadlines are shortened.
+  interval deadline_max = std::chrono::minutes{10};
+  /// Advanced: time for which a sender waits for the reply after the request's deadline; not
+  /// negative. The peer can then still report that it has not applied the request.
   interval answer_grace = std::chrono::milliseconds{50};
-  interval retry_pause = std::chrono::milliseconds{10};  ///< before the next attempt; > 0
-  interval retry_after = std::chrono::milliseconds{100}; ///< sent with `overloaded`; > 0
-  /// Maximum number of actors' requests that wait for space, instead of failing with `overloaded`.
+  /// Advanced: pause before the next attempt of a call; > 0.
+  interval retry_pause = std::chrono::milliseconds{10};
+  /// Advanced: pause that a node asks for with `overloaded`; > 0.
+  interval retry_after = std::chrono::milliseconds{100};
+  /// Number of actors' requests that may wait for space instead of failing with `overloaded`.
+  ///
   /// Each waits at most `deadline_default`, and then has its whole deadline.
   std::size_t waiting_max = 0;
 };
@@ -58,18 +75,27 @@ struct call_space {
 
 /// Options for the requests that a node takes.
 struct forwarder_options {
-  /// Least time without a reply after which the node repeats a forwarded request; > 0. It grows
-  /// with slow replies, and with each attempt. A leader's backlog is about a quarter of this time.
+  /// Minimum time without a reply after which the node repeats a forwarded request. It also sizes
+  /// the backlog of a burst. See docs/internals/flow.md#windows.
+  ///
+  /// It must be positive. It grows with slow replies, and with each attempt. A leader's backlog is
+  /// about a quarter of this time.
   interval suspect_after = std::chrono::milliseconds{300};
   call_options calls = {};
-  /// Takes commands without a known leader, and keeps them until there is one or this node takes a
-  /// seat. Only for state machines that allow it (`allows_offline`), because other commands may be
-  /// applied before.
+  /// Keeps commands while no leader is known, so other commands may be applied before them. A state
+  /// machine that declares `accept_offline` turns it on.
+  ///
+  /// The commands proceed when there is a leader, or this node takes a seat. Set it only for state
+  /// machines that suit it: see `allows_offline`.
   bool accept_offline = false;
-  /// Deadline of a command without one, if the node takes it without a known leader; > 0.
+  /// Default deadline of a command that `accept_offline` keeps.
+  ///
+  /// It must be positive.
   interval offline_patience = std::chrono::minutes{5};
-  /// Lets commands beyond `session_window` wait until their deadline, before they fail with
-  /// `overloaded`, as those over HTTP always do. They leave a quarter of `calls_max` and of
+  /// Lets commands beyond `session_window` wait until their deadline, instead of failing at once
+  /// with `overloaded`.
+  ///
+  /// Commands over HTTP always wait. The waiting commands leave a quarter of `calls_max` and of
   /// `bytes_max` to other calls.
   bool wait_for_window = false;
 };
@@ -94,16 +120,24 @@ struct forwarder_inputs : forwarder_options {
 
 /// Options of a client.
 struct client_options {
-  /// Least time without a reply after which the client asks another node; > 0. It grows with slow
-  /// replies, and with each attempt.
+  /// Minimum time without a reply after which the client asks another node.
+  ///
+  /// It must be positive. It grows with slow replies, and with each attempt.
   interval attempt_timeout = std::chrono::milliseconds{500};
-  std::uint32_t window = 64; ///< maximum of commands in flight; up to `session_window`; > 0
-  bool spread = false;       ///< starts with a random node instead of the first
-  /// Learns the other members from the node that it calls, and calls them if the given nodes fail.
-  /// Set it to false if the client cannot reach the addresses in the roster.
+  /// Maximum number of commands in flight, up to `session_window`.
+  ///
+  /// It must be positive.
+  std::uint32_t window = 64;
+  bool spread = false; ///< starts with a random node instead of the first
+  /// Calls other members if the given nodes fail. Turn it off if the client cannot reach their
+  /// addresses.
+  ///
+  /// The client learns the members from the node that it calls.
   bool follow_members = true;
+  /// The same options as in `node.forwarder.calls`.
   call_options calls = {};
-  std::string accept_types = {}; ///< as in `node_options`, for the named actors of this client
+  /// Acts as `node.accept_types` for the named actors of this client.
+  std::string accept_types = {};
 };
 
 namespace detail {

@@ -35,49 +35,59 @@ enum class rejoin_rule : std::uint8_t {
 
 /// The options of a node's membership monitor.
 struct monitor_options {
-  cluster_id cluster = {}; ///< the only cluster to enter; none: the one the seeds know
+  /// Id of the only cluster that the node may join. Without it, the node joins the cluster of its
+  /// seeds.
+  cluster_id cluster = {};
 
-  /// Time before the first retry of a request to enter. It doubles with each retry; > 0.
+  /// Advanced: time before the first retry of a request to enter. It doubles with each retry; > 0.
   interval retry = std::chrono::milliseconds{50};
-  /// Maximum time between retries; at least `retry`.
+  /// Advanced: maximum time between retries; at least `retry`.
   interval retry_max = std::chrono::seconds{1};
-  /// Time after which a waiting founder first emits an event with the reason; > 0.
+  /// Advanced: time after which a waiting founder first emits an event with the reason; > 0.
   interval founding_patience = std::chrono::seconds{1};
-  /// Time after which a node that cannot enter emits an event with the reason. A member without
-  /// contact to a leader asks its seeds again after this time; > 0.
+  /// Advanced: time after which a node that cannot enter emits an event with the reason. A member
+  /// without contact to a leader asks its seeds again after this time; > 0.
   interval entering_patience = std::chrono::seconds{5};
-  /// Time between retries of seat requests, admin requests and refused changes; > 0.
+  /// Advanced: time between retries of seat requests, admin requests and refused changes; > 0.
   interval seat_retry = std::chrono::milliseconds{100};
-  /// Time for a claimant to catch up, after which the next in line may ask for the seat; > 0.
+  /// Time for a listener to catch up for a seat, after which the next listener may ask for it.
+  ///
+  /// It must be positive.
   interval catch_up_limit = std::chrono::seconds{10};
-  /// Time between heartbeats to the leader; > 0 and below `rules.evict_after_ms`.
+  /// Advanced: time between heartbeats to the leader; > 0 and below `rules.evict_after_ms`.
   interval presence_every = std::chrono::seconds{1};
-  /// Timeout of an admin request without a deadline; > 0.
+  /// Advanced: timeout of an admin request without a deadline; > 0.
   interval order_patience = std::chrono::seconds{10};
-  /// Timeout of a leave without its own limit; > 0.
+  /// Advanced: timeout of a leave without its own limit; > 0.
   interval leave_limit = std::chrono::seconds{10};
-  /// Maximum number of newcomers whose entries are not committed yet; > 0.
+  /// Advanced: maximum number of newcomers whose entries are not committed yet; > 0.
   std::size_t entering_max = 256;
-  /// Decides on newcomers while this node leads. Without a policy, all are admitted.
+  /// Decides which nodes may join. Without it, all are admitted. See
+  /// docs/reference/membership.md#admission.
+  ///
+  /// The policy of the current leader applies.
   admission_policy admission = {};
   /// Sends the leader digests of the applied entries, to find members that differ.
   bool compares_digests = true;
-  /// Time between two comparisons of the members' states, if they are small or have `freeze()`; 0:
-  /// only an operator compares them.
+  /// Time between comparisons of the members' states, if they are small or have `freeze()`. With 0,
+  /// only `nodectl compare` compares them.
   interval compare_states_every = std::chrono::seconds{3600};
-  /// The kinds of named actors that tell a service without a name from others. A service sets them.
+  /// Advanced: the kinds of named actors of a service without a name, which sets them itself. Two
+  /// nodes with kinds connect only if they share a kind.
   std::vector<std::string> kinds = {};
-  /// Time by which a node may apply entries after the leader, and still be ready; 0: any time.
+  /// Maximum time by which a ready node may trail the leader. 0 means no limit.
   interval lag_max = std::chrono::seconds{10};
-  /// The call with which the program stops this node, for `safe_to_stop`. A service sets it.
+  /// Advanced: the call with which the program stops this node, for `safe_to_stop`: `leave`,
+  /// `shut_down` or `step_aside`. A service sets it.
   stop_kind at_stop = stop_kind::leave;
-  /// False if `rules.min_voters` only follows from other options. The cluster's value may
+  /// Advanced: false if `rules.min_voters` only follows from other options. The cluster's value may
   /// then differ without the event `settings_differ`.
   bool compares_min_voters = true;
-  /// The program's defaults of `rules`. Another value in the cluster causes no
+  /// Advanced: the program's defaults of `rules`. Another value in the cluster causes no
   /// `settings_differ` for them, unless the setting has a flag.
   settings default_rules = {};
-  /// With `found` or `expect`, the node bootstraps or restores only at an operator's request.
+  /// Advanced: with `found` or `expect`, the node bootstraps or restores only after `nodectl
+  /// bootstrap`. A service sets it. See docs/reference/membership.md#bootstrapping-beyond-loopback.
   bool awaits_bootstrap = false;
 };
 

@@ -24,31 +24,36 @@ inline constexpr std::uint32_t answer_bytes_least = 4'096;
 
 /// Options for pulling committed entries. The defaults suit nodes in one data center.
 struct puller_options {
-  /// Time for which a source may hold a request while it has nothing new; > 0. It does not delay a
-  /// listener, because a source replies as soon as it has new entries.
+  /// Advanced: time for which a source may hold a request while it has nothing new; > 0. It does
+  /// not delay a listener, because a source replies as soon as it has new entries.
   interval wait = std::chrono::milliseconds{50};
-  /// Maximum size of one reply in bytes; at least 4096. After a timeout the node asks for less, see
-  /// answer_size.hpp.
+  /// Maximum size of one reply to a pull, at least 4,096 bytes.
+  ///
+  /// After a timeout the node asks for less, see answer_size.hpp.
   std::uint32_t bytes_max = 1 << 20;
-  /// Time without a reply after which the node asks another source; at least `wait` plus 100 ms.
-  /// The connection must carry the largest command in that time, because a reply has at least one
-  /// entry.
+  /// Time without a reply after which the node asks another source. Your network must carry the
+  /// largest command in that time.
+  ///
+  /// A reply has at least one entry. The time is at least `wait` plus 100 ms.
   interval source_timeout = std::chrono::milliseconds{500};
-  /// Time after which the node pulls from the next source; > 0.
+  /// Advanced: time after which the node pulls from the next source; > 0.
   interval turn = std::chrono::seconds{5};
-  /// Pause after a source has failed; > 0. It doubles with each failure in a row, up to
+  /// Advanced: pause after a source has failed; > 0. It doubles with each failure in a row, up to
   /// `backoff_max`.
   interval backoff_min = std::chrono::milliseconds{50};
+  /// Advanced: maximum pause after a source has failed.
   interval backoff_max = std::chrono::seconds{2};
-  /// A voter that has not heard from a leader for this long starts to pull; > 0.
+  /// Advanced: a voter that has not heard from a leader for this long starts to pull; > 0.
   interval leaderless_after = std::chrono::milliseconds{300};
-  /// Prefers the nearest sources; none: those in the zone of this node.
+  /// Returns the distance of a member, so that the node pulls from near sources. Without it, the
+  /// node prefers its zone. See examples/extending/near_sources.cpp.
   source_distance distance = {};
-  /// Maximum bytes that a lagging node requests ahead of its disk. It always requests one reply.
-  /// More than the source's `queue_bytes_max` makes the source drop replies.
+  /// Advanced: maximum bytes that a lagging node requests ahead of its disk. It always requests one
+  /// reply. More than the source's `queue_bytes_max` makes the source drop replies.
   std::uint32_t window_bytes = 14 << 20;
-  /// Takes the place of `wait` if it is longer, unless the node is next in line for a seat or gets
-  /// queries with `age_max`. The `source_timeout` of such a request is longer by the difference.
+  /// Advanced: takes the place of `wait` if it is longer, unless the node is next in line for a
+  /// seat or gets queries with `age_max`. The `source_timeout` of such a request is longer by the
+  /// difference.
   interval idle_wait = std::chrono::milliseconds{450};
 };
 

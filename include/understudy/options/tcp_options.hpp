@@ -21,34 +21,62 @@ namespace understudy {
 
 /// Options for the TCP connections of a node or client.
 struct tcp_options {
-  /// HOST:PORT to listen on. Port 0 selects any free port.
+  /// HOST:PORT for other nodes and clients. Port 0 selects a free port.
+  ///
+  /// In a service, an empty address means no network. That is the default of the node program.
   std::string listen = "127.0.0.1:0";
-  /// HOST:PORT at which peers reach the node, if it differs from `listen`. Set it behind NAT, or if
-  /// the node listens on all addresses. Port 0 stands for the listening port.
+  /// HOST:PORT at which peers reach the node. Set it behind NAT, or if the node listens on all
+  /// addresses.
+  ///
+  /// Port 0 stands for the listening port.
   std::string advertise = {};
-  /// Enables TLS. Both peers must present a certificate. A node's certificate must contain the
-  /// node's name or `cluster_name`.
+  /// PEM files for TLS between nodes. In C++, use `security::credentials::load`. See
+  /// docs/operating/access.md#between-nodes.
+  ///
+  /// Both peers must present a certificate. A node's certificate must contain the node's name or
+  /// `cluster_name`.
+  ///
+  /// Flags: `--certificate`, `--key`, `--authority`.
   std::optional<security::credentials> certificates = {};
-  /// A certificate with this name is valid for any node. Empty: each node needs its own name.
+  /// A certificate with this name is valid for any node.
+  ///
+  /// Empty: each node needs its own name.
   std::string cluster_name = {};
-  /// A key that both peers must prove, as an alternative to certificates. An attacker on the
-  /// network path can still read and change later traffic.
+  /// File with a shared key that authenticates peers, but does not encrypt traffic. In C++, use
+  /// `security::cluster_key::load`.
+  ///
+  /// It is an alternative to certificates. An attacker on the network path can still read and
+  /// change later traffic.
+  ///
+  /// Flags: `--cluster-key`.
   std::optional<security::cluster_key> key = {};
-  /// Allows listening beyond localhost without certificates or a key. Anyone who can connect can
-  /// then act as a member.
+  /// Listens beyond localhost without certificates or a key, so anyone who connects can act as a
+  /// member.
   bool insecure = false;
-  interval connect_limit = std::chrono::seconds{1}; ///< timeout for connecting; > 0
-  /// Maximum protocol version, to behave like the previous release. From `protocol::version_min` to
-  /// `newest_protocol()`.
+  /// Advanced: timeout for connecting; > 0.
+  interval connect_limit = std::chrono::seconds{1};
+  /// Advanced: maximum protocol version, to behave like the previous release. From
+  /// `protocol::version_min` to `newest_protocol()`.
   std::uint32_t protocol_max = newest_protocol();
   /// Limits of connections. They use at most half of the files that the process may open.
   protocol::switchboard_options limits = {};
-  /// Maximum processor time for which a thread of the node polls before it sleeps; 0 to 1 ms.
-  /// Threads poll only in a dense stream of requests, to lower the latency. 0 turns polling off.
+  /// Time for which a busy thread polls before it sleeps, which lowers the latency. The flag turns
+  /// polling off.
+  ///
+  /// From 0 (off) to 1 ms of processor time. Threads poll only in a dense stream of requests, and
+  /// can then occupy two processors.
+  ///
+  /// Flags: `--no-polling`.
   interval poll_limit = std::chrono::microseconds{100};
-  timing times_of = timing::standard; ///< the profile whose times `set_timing` wrote
-  /// A key that peers may prove in place of `key`, while the cluster changes its key. This process
-  /// opens its own connections with `key`.
+  /// Advanced: the profile whose times these options have. `set_timing` records it, to recognize
+  /// the times that you changed.
+  timing times_of = timing::standard;
+  /// A key that the node also accepts while you change the key. See
+  /// docs/operating/access.md#change-the-cluster-key.
+  ///
+  /// This process opens its own connections with `key`.
+  ///
+  /// Flags: `--second-cluster-key`.
   std::optional<security::cluster_key> second_key = {};
 };
 

@@ -49,38 +49,60 @@ struct route_context {
 } // namespace web
 
 struct admin_options {
-  /// HOST:PORT for `/admin/*`, `/status`, `/ui` and the probes. Empty: only `admin_port::answer`.
+  /// HOST:PORT of the admin port, which serves `/admin/*`, `/status`, `/ui`, the probes and the
+  /// metrics.
+  ///
+  /// Empty: only `admin_port::answer` serves them.
   std::string listen = {};
   web::port_options access = {}; ///< beyond localhost it needs a certificate and tokens
-  bool insecure = false;         ///< listens beyond localhost without them
+  /// Lets the admin port listen beyond localhost without TLS and tokens. `--insecure` also sets it.
+  bool insecure = false;
 
-  /// HOST:PORT of a second port, for `/livez`, `/readyz`, `/metrics` and callers. Empty: none.
+  /// HOST:PORT of the HTTP port, which serves `/livez`, `/readyz`, `/metrics` and your callers. See
+  /// docs/developing/json.md#offer-requests.
+  ///
+  /// Empty: no such port. The node program defaults to `127.0.0.1:8080`.
   std::string probes = {};
+  /// The same options as in `admin.access`, for the HTTP port.
+  ///
+  /// Here `read_token_file` needs `token_file`.
   web::port_options probe_access = {};
   web::http_limits probe_limits = {.connections_max = 256, .extra_max = 64};
-  /// Makes the routes that the second port serves in place of the probes, beside `/ui`.
+  /// Advanced: makes the routes that the HTTP port serves in place of the probes, beside `/ui`, as
+  /// in the node program. Prefer `service::route`.
   std::function<std::unique_ptr<web::own_routes>(const web::route_context&)> routes = {};
 
-  std::string host = web::host_name(); ///< replaces an address such as 0.0.0.0 in URLs
+  /// Advanced: the name that replaces an address such as 0.0.0.0 in URLs.
+  std::string host = web::host_name();
 
   // The thread of the ports calls these functions, so they must not block.
 
-  std::function<std::vector<metric>()> metrics = {}; ///< of the application
-  std::function<bool()> is_ready = {};               ///< a further condition of readiness
-  /// An operator has asked the node to leave. Do that, and call `report_leave`. Empty: the port
-  /// drains, and makes the node leave.
+  /// Returns your own metrics. It must not block. See docs/developing/services.md#add-a-metric.
+  std::function<std::vector<metric>()> metrics = {};
+  /// A further condition of readiness. It must not block. See docs/reference/services.md#readiness.
+  std::function<bool()> is_ready = {};
+  /// Advanced: only for your own `admin_port`. An operator has asked the node to leave. Do that,
+  /// and call `report_leave`. Empty: the port drains, and makes the node leave.
   std::function<void()> on_leave = {};
-  std::function<void()> on_failure
-      = {}; ///< a port no longer accepts connections, or a route is unsafe
+  /// Advanced: only for your own `admin_port`. Called when a port no longer accepts connections, or
+  /// refuses an unsafe route.
+  std::function<void()> on_failure = {};
+  /// Advanced: only for your own `admin_port`. The log of the ports, with its level.
   web::event_log log{web::level::warning};
 
-  /// The result of `describe`. Without it, the ports know only the ready-made structures.
+  /// The result of `describe`, which maps your types to JSON. See docs/developing/json.md.
+  ///
+  /// Without it, the ports know only the ready-made structures.
   service_description api = {};
-  /// The requests that the second port takes as JSON, such as `place`, `stock.get` or
-  /// `order/cancel`. It streams the topics of `/topics/news` or `/topics/room/*`.
+  /// The commands, queries, messages and topics that the HTTP port serves.
+  ///
+  /// It takes requests such as `place`, `stock.get` or `order/cancel` as JSON, and streams the
+  /// topics of `/topics/news` or `/topics/room/*`.
   std::vector<std::string> offers = {};
-  /// Decides each call of an offer and each topic of a stream, in place of the port's token. The
-  /// port calls it only while the application is ready.
+  /// Allows or refuses each offered call, in place of the port's token. See
+  /// docs/reference/services.md#the-hook-for-callers.
+  ///
+  /// It also decides each topic of a stream. The port calls it only while the application is ready.
   web::authorizer authorize = {};
 };
 

@@ -21,45 +21,77 @@ namespace understudy {
 struct service_options {
   /// The service logs the node's events, so it ignores `node.log`.
   node_options node = {};
-  bool rejoin = true; ///< replaces `node.rejoin`
+  /// Advanced: a service uses this value in place of `node.rejoin`.
+  bool rejoin = true;
   /// The defaults from which `service_options_from` makes `node.network`. SIGHUP reloads its
   /// certificates.
   tcp_options tcp = {};
   admin_options admin = {}; ///< the service sets `on_leave`, `on_failure` and `log`
 
-  /// The data ends with the process. Otherwise a service without `node.directory` uses `NAME.data`
-  /// in the working directory, or refuses to start if it has a port beyond loopback.
+  /// Runs without a directory, so the data ends with the process.
+  ///
+  /// Otherwise a service without `node.directory` uses `NAME.data` in the working directory, or
+  /// refuses to start if it has a port beyond loopback. The option excludes `recover`. `--data`
+  /// overrides a value from C++.
   bool in_memory = false;
 
-  /// The path of a backup, from which an empty directory founds a cluster. A restart resumes that
-  /// cluster. With `node.expect`, the nodes choose the node that restores.
+  /// Backup from which a node with an empty directory bootstraps a cluster. See
+  /// docs/operating/backups.md#restore-a-backup.
+  ///
+  /// A restart resumes that cluster. With `node.expect`, the nodes choose the node that restores.
   std::string restore = {};
-  /// The path of a backup or of a node's remains, from which this start founds a cluster.
+  /// Backup or saved data from which this start bootstraps a new cluster. Existing data moves to
+  /// `aside-N/`.
+  ///
+  /// The flag overrides `found`, `expect` and `seed` of the configuration file.
   std::string recover = {};
-  /// The path of a backup. The program only rebuilds its state, and starts no node.
+  /// Checks that this backup can be restored, and starts no node. See
+  /// docs/operating/backups.md#verify-a-backup.
+  ///
+  /// The backup may be a file, a pipe or `-`. The program exits with 0 or 1, or with 3 if it cannot
+  /// copy a pipe to `TMPDIR`.
   std::string verify = {};
 
-  /// Time for which `/readyz` fails before the node stops. A service without a port skips it.
+  /// Time for which `/readyz` fails before the node stops.
+  ///
+  /// A service without a port skips it.
   interval drain = std::chrono::seconds{5};
-  /// Time for the actors of `service::spawn` to end after their exit message. Then they are killed.
-  /// The function of `run_service` gets the same time to return.
+  /// Time for your actors and threads to finish when the service stops.
+  ///
+  /// It applies to the actors of `service::spawn`, which are then killed, to kept threads, and to
+  /// the function of `run_service`. The handlers of named actors get the same time afterwards.
   interval stop_limit = std::chrono::seconds{5};
-  /// At a signal, a node with a directory leaves instead of stepping aside.
+  /// At a signal, the node leaves the cluster even if it has a directory. See
+  /// docs/operating/cluster.md#stop-a-node.
   bool leave_on_stop = false;
-  /// Time to leave or to step aside. With 0, the node only stops at a signal, and keeps its seat.
+  /// Maximum time to pass on the seat or to leave. With 0, a stopping node keeps its seat.
   interval leave_limit = std::chrono::seconds{10};
+  /// Lowest level that is logged: `debug`, `info`, `warning` or `error`.
+  ///
+  /// Flags: `--log-level`.
   web::level log_level = web::level::info;
 
-  /// The names of two options in messages, for a program with its own command line.
+  /// Advanced: the name of `node.directory` in messages, for a program with its own command line.
   std::string directory_option = "understudy.directory";
+  /// Advanced: the name of `restore` in messages, for a program with its own command line.
   std::string restore_option = "understudy.restore";
 
-  std::vector<program_option> own = {}; ///< the application's options, which win over equal names
-  std::string summary = {};             ///< the first line of `--help`
-  std::string examples = {};            ///< the text after the options in `--help`
-  std::string version = {};             ///< for `--version`; empty: the library's version
-  bool strict = false;                  ///< refuses the options about which a service only warns
-  /// Keeps the hosts of named actors idle, so that no handler can crash this node.
+  /// Your own options. See docs/developing/services.md#add-an-option.
+  ///
+  /// They win over the library's options of the same name.
+  std::vector<program_option> own = {};
+  std::string summary = {}; ///< the first line of `--help`
+  /// Advanced: the text after the options in `--help`.
+  std::string examples = {};
+  /// The text of `--version`, in place of the library's version.
+  std::string version = {};
+  /// Refuses doubtful options instead of warning of them, as the node program does.
+  ///
+  /// A missing directory then exits with 3 instead of 2.
+  bool strict = false;
+  /// Runs no named actors, so that no handler can crash this node.
+  ///
+  /// The service is then ready without a host.
   bool no_host = false;
 };
 
@@ -71,7 +103,7 @@ UNDERSTUDY_SEAM void add_service_options(caf::actor_system_config& config);
 service_options_from(const caf::actor_system_config& config, service_options defaults = {});
 
 /// Reads the command line as `run_service` does, in place of `add_service_options` and CAF's
-/// `parse`. Fails with `stopped` after it has printed `--help` or `--version`.
+/// `parse`. Fails with `stopped` after `--help`, `--version` or a successful `--check-config`.
 [[nodiscard]] UNDERSTUDY_SEAM expected<service_options>
 service_options_from(caf::actor_system_config& config, int argc, const char* const* argv,
                      service_options defaults = {});

@@ -13,6 +13,17 @@
 /// - `s.measures.calls` and `s.reconciled`: request_forwarder/counters.hpp
 /// - `s.pulls`: listener_puller/counters.hpp
 /// - `s.connections`: protocol/connection_counters.hpp
+///
+/// Some values need more explanation than their help gives:
+///
+/// - All requests of a batch count with that batch's commit time.
+/// - The label `peer` covers voters, and members that catch up for a seat. Until a peer replies to
+///   a new leader, its lag is the whole log.
+/// - A retry has the reason `timed_out` if no reply came, and `no_leader` if the leader or the
+///   connection to it was lost. A forwarded call counts only at the node that forwarded it.
+/// - Of several certificates with one `use`, the first to expire counts. A refused renewal of any
+///   of the node's three files counts for `node`.
+/// - After a restart with your own store, the time of the last snapshot is 0 until the next one.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/core/errors/error_counts.hpp>
@@ -275,14 +286,13 @@ struct table {
       {"understudy_open_calls", gauge, "calls",
        "calls that this node has accepted and not answered yet",
        [](status s) -> samples { return s.open_calls; }},
-      {"understudy_commands_waiting", gauge, "commands",
-       "commands that wait at this node for their turn",
+      {"understudy_commands_waiting", gauge, "commands", "commands that this node has not sent yet",
        [](status s) -> samples { return s.measures.calls.waiting; }},
       {"understudy_commands_in_flight_bytes", gauge, "bytes",
-       "commands that this node has sent on or appended, and that have no result yet",
+       "size of the commands that this node has sent, and that have no result yet",
        [](status s) -> samples { return s.measures.calls.flight_bytes; }},
       {"understudy_command_flight_seconds", gauge, "seconds",
-       "time from the turn of the latest commands until their results",
+       "time from sending the latest commands until their results",
        [](status s) -> samples { return seconds{s.measures.calls.flight_time}.count(); }},
       {"understudy_queries_waiting", gauge, "queries",
        "queries that wait at this node for earlier queries",
@@ -294,7 +304,7 @@ struct table {
        "repeated commands that this leader has answered from their first entry",
        [](status s) -> samples { return s.measures.calls.copies; }},
       {"understudy_calls_refused_total{reason}", counter, "calls",
-       "calls of the application and of clients that this node ended with an error",
+       "calls that this node ended with an error, by error code",
        [](status s) -> samples {
          return by_reason(s.measures.calls.refused,
                           {errc::no_leader, errc::outcome_unknown, errc::overloaded, errc::rejected,
@@ -365,7 +375,7 @@ struct table {
        "bytes received from nodes, clients and operators, as on the wire",
        [](status s) -> samples { return s.connections.received_bytes; }},
       {"understudy_certificate_age_seconds{use}", gauge, "seconds",
-       "time since a certificate became valid",
+       "time since the node, chain, authority, http or admin certificate became valid",
        [](status s) -> samples { return by_certificate(s, age); }},
       {"understudy_certificate_days_left{use}", gauge, "days",
        "time until a certificate expires; negative if it has expired",

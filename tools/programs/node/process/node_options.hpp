@@ -43,7 +43,7 @@ EXAMPLES
   made.tcp.listen.clear();
   made.admin.probes = "127.0.0.1:8080";
   made.admin.probe_limits = {};
-  made.own = {{"metrics-help", metrics_as_markdown, "print a table of all metrics"}};
+  made.own = {{"metrics-help", metrics_as_markdown, "print the node program's metrics"}};
   made.summary = "Runs one node of a replicated key-value store with an HTTP API.";
   made.examples = examples;
   made.strict = true;

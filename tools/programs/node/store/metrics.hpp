@@ -21,7 +21,7 @@ namespace node_program {
 /// The data for one response to /metrics.
 struct metrics_view {
   understudy::node_status status = {};
-  std::optional<key_value::totals> table = {}; ///< empty if the table did not reply in time
+  std::optional<key_value::totals> table = {}; ///< empty after 100 ms without a reply: NaN
   const http_counters* http = nullptr;
   process_measures process = {};
   bool draining = false;
@@ -57,7 +57,7 @@ struct metrics_view {
   return understudy::prometheus_text(v.status, program_metrics(v)).value();
 }
 
-/// Returns the tables in docs/reference/metrics.md.
+/// Returns the output of `--metrics-help`.
 [[nodiscard]] inline std::string metrics_as_markdown() {
   return understudy::markdown_table(understudy::node_metrics({}))
          + "\nEvery service adds these metrics. Only the node program has those that begin with "

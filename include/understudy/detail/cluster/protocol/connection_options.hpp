@@ -30,20 +30,35 @@ struct trust_options {
 
 /// Limits of a connection.
 struct connection_options {
-  interval hello_patience = std::chrono::seconds{2}; ///< to identify the peer; > 0
-  /// Silence before a ping; > 0. At most half of `silence_max` applies.
+  /// Advanced: time for a peer to identify itself; > 0.
+  interval hello_patience = std::chrono::seconds{2};
+  /// Advanced: silence before a ping; > 0. At most half of `silence_max` applies.
   interval probe_after = std::chrono::milliseconds{500};
-  /// Silence after which the connection is closed; > 0.
+  /// Time of silence after which a connection is closed.
+  ///
+  /// It must be positive.
   interval silence_max = std::chrono::seconds{1};
-  std::size_t body_bytes_max = std::size_t{8} << 20;   ///< maximum size of a frame's body
-  std::size_t queue_bytes_max = std::size_t{16} << 20; ///< maximum size of the send queue; > 0
-  /// Maximum size of the send queue with replies; >= `queue_bytes_max`. A client that exceeds it is
-  /// disconnected, because it is not reading its replies. The limit does not apply to nodes.
+  /// Maximum size of a message, and therefore of a call. Give all nodes the same value. See
+  /// docs/reference/guarantees.md#the-size-of-a-call.
+  ///
+  /// It limits the body of a frame.
+  std::size_t body_bytes_max = std::size_t{8} << 20;
+  /// Maximum size of a connection's send queue.
+  ///
+  /// It must be positive.
+  std::size_t queue_bytes_max = std::size_t{16} << 20;
+  /// Size of the unread replies at which a client is disconnected.
+  ///
+  /// It is at least `queue_bytes_max`. The limit does not apply to nodes.
   std::size_t unread_bytes_max = std::size_t{64} << 20;
-  /// With more than half of `queue_bytes_max` in replies, no requests are read. Then a peer that
-  /// takes no byte of its replies for this time is disconnected; >= `silence_max`.
+  /// Time after which a peer is disconnected if it reads nothing while its replies fill half of the
+  /// send queue.
+  ///
+  /// It is at least `silence_max`. With more than half of `queue_bytes_max` in replies, the node
+  /// also reads no requests.
   interval stall_max = std::chrono::seconds{10};
-  std::size_t write_bytes = std::size_t{256} << 10; ///< maximum size of one write; > 0
+  /// Advanced: maximum size of one write; > 0.
+  std::size_t write_bytes = std::size_t{256} << 10;
 };
 
 /// The limits of a connection, and what its peer must prove.
@@ -73,13 +88,14 @@ struct connection_inputs : connection_options {
 
 /// Limits of attempts to connect.
 struct dialing_options {
-  /// Wait after the first failed attempt. It doubles with each further failure; > 0.
+  /// Advanced: wait after the first failed attempt. It doubles with each further failure; > 0.
   interval retry = std::chrono::milliseconds{20};
-  interval retry_max = std::chrono::milliseconds{500}; ///< maximum wait; >= `retry`
-  /// Time without messages after which attempts to connect end; > 0.
+  /// Advanced: maximum wait between attempts to connect; >= `retry`.
+  interval retry_max = std::chrono::milliseconds{500};
+  /// Advanced: time without messages after which attempts to connect end; > 0.
   interval rest_after = std::chrono::seconds{10};
-  /// Time for which a node that resumes waits for the voters, and for its former address, to accept
-  /// a connection. They may detect that its directory is a copy.
+  /// Advanced: time for which a node that resumes waits for the voters, and for its former address,
+  /// to accept a connection. They may detect that its directory is a copy.
   interval start_patience = std::chrono::milliseconds{300};
 };
 

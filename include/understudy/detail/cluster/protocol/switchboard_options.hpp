@@ -15,14 +15,21 @@ namespace understudy::protocol {
 struct switchboard_options {
   connection_options connection = {};
   dialing_options dialing = {};
-  /// Maximum number of connections; > 0. Nodes may open `strangers_max` more, so that clients
-  /// cannot lock them out.
+  /// Maximum number of connections. Nodes may open `strangers_max` more, so that clients cannot
+  /// lock them out.
+  ///
+  /// It must be positive.
   std::size_t connections_max = 4'096;
-  /// Maximum number of unidentified connections; > 0. The oldest is closed first (T4).
+  /// Advanced: maximum number of unidentified connections; > 0. The oldest is closed first (T4).
   std::size_t strangers_max = 128;
-  /// If a node was connected and its host now refuses connections, the node's process has ended.
-  /// Set this to false behind a proxy that refuses connections for its hosts. Then a node without a
-  /// directory counts as gone only after a long silence.
+  /// A node that refuses connections counts as dead at once. The flag turns this off. See
+  /// docs/operating/networks.md#a-proxy-refuses-connections.
+  ///
+  /// This applies to a node that was connected. Set it to false behind a proxy that refuses
+  /// connections for its hosts. Then a node without a directory counts as gone only after a long
+  /// silence.
+  ///
+  /// Flags: `--tolerate-refusals`.
   bool refused_means_ended = true;
 };
 

@@ -53,23 +53,26 @@ private:
   attempts all_;
 };
 
+/// A host has the same slots for all its kinds. At the level `debug`, it also logs each attempt,
+/// whose `wait_ms` includes the earlier attempts.
 [[nodiscard]] inline std::vector<metric>
 host_metrics(const std::map<std::string, std::shared_ptr<const kind_counts>>& kinds) {
   using enum metric_kind;
   metric actors{"understudy_named_actors{kind}", gauge, "actors",
                 "named actors that run in this process"};
   metric errors{"understudy_named_errors_total{kind}", counter, "messages",
-                "messages without a caller that an error of their handler has consumed"};
+                "errors of handlers that no caller received"};
   metric outcomes{"understudy_named_attempts_total{kind,outcome}", counter, "attempts",
-                  "runs of handlers, by their outcome"};
+                  "runs of handlers: handled, declined, refused, deferred, failed, set_aside, "
+                  "or discarded because the name moved or was erased"};
   metric waits{"understudy_named_wait_seconds{kind}", histogram, "seconds",
-               "time from the arrival of a message in its mailbox until its first attempt"};
+               "time that a message spends in its mailbox before its first attempt"};
   metric handling{"understudy_named_handler_seconds{kind}", histogram, "seconds",
-                  "time from the start of a handler until its result"};
+                  "time that a handler runs"};
   metric blocked{"understudy_named_blocking_handlers{kind}", gauge, "handlers",
-                 "blocking handlers that have a thread, of at most threads_max"};
+                 "threads that run blocking handlers, up to threads_max"};
   metric slots{"understudy_named_slots{kind}", gauge, "slots",
-               "slots of names that this process hosts, of 256"};
+               "this host's share of the 256 slots into which the names are divided"};
   for (const auto& [name, counts] : kinds) {
     const auto seen = counts->read();
     actors.samples.push_back({{name}, counts->actors.load()});

@@ -50,10 +50,10 @@ public:
     config_ = &config;
     declare_options(table, config);
     for (const auto& one :
-         {program_option{"config", {}, "read this TOML file", "FILE"},
+         {program_option{"config", {}, "read options from this TOML file", "FILE"},
           {"config-file", {}, "read this file, which has CAF's syntax", "FILE"},
-          {"print-option", {}, "print the value that this option is given", "NAME"},
-          {"help", {}, "print this help; --long-help adds CAF's options"},
+          {"print-option", {}, "print the value given for the named option", "NAME"},
+          {"help", {}, "print the help; --long-help adds CAF's options"},
           {"version", {}, "print the version"}})
       table.rows.push_back({one, "The program", "", one.value_name.empty() ? flag : text});
     add_declared(config, table);

@@ -4,8 +4,8 @@
 /// \file
 /// Maps each error to its HTTP status, certainty and meaning.
 ///
-/// The server builds its error responses from this table. A test compares it with
-/// docs/reference/errors.md.
+/// The server builds its error responses from this table, and tools/tables writes
+/// docs/reference/errors.md from it.
 
 #include <understudy/core/errors.hpp>
 
@@ -150,7 +150,7 @@ inline constexpr std::array protocol_errors{
     http_error{"unauthorized", 401, not_applied, false,
                "the token of this port is missing or wrong"},
     http_error{"forbidden", 403, not_applied, false,
-               "the caller, its `Origin` or its `Host` lacks the right; `detail` has the remedy"},
+               "the caller, its `Origin` or its `Host` is not allowed; `detail` has the remedy"},
     http_error{"no_such_route", 404, not_applied, false, "the path does not exist"},
     http_error{"method_not_allowed", 405, not_applied, false,
                "the path does not support this method; `Allow` lists the supported methods"},

@@ -14,19 +14,37 @@
 namespace understudy::web {
 
 struct http_limits {
-  std::size_t connections_max = 10'000; ///< without streams; further requests receive 503
-  std::size_t extra_max = 256;          ///< further connections, for a probe or a refusal each
-  std::size_t streams_max = 2'048;      ///< responses that stream; further requests receive 503
+  /// Maximum number of connections to the HTTP port, without streams. A service with `admin.offers`
+  /// defaults to 10,000.
+  ///
+  /// Further requests receive 503. The default of 10,000 comes from `service_options_from` or
+  /// `run_service(argc, argv, ...)`, and also applies to the node program.
+  std::size_t connections_max = 10'000;
+  /// Advanced: connections that a full port still accepts, for one probe or refusal each.
+  std::size_t extra_max = 256;
+  /// Maximum number of streaming responses. Further requests receive 503.
+  std::size_t streams_max = 2'048;
   /// Maximum size of all requests and responses in memory. Beyond it, large ones receive 503.
   std::size_t buffered_bytes_max = std::size_t{256} << 20;
-  std::size_t body_bytes_max = (2 << 20) + (64 << 10); ///< two values in JSON
-  std::size_t header_bytes_max = 64 << 10;             ///< request line and headers together
-  std::size_t line_bytes_max = 8'192;                  ///< the request line, or one header
-  std::size_t path_bytes_max = 1'024;                  ///< decoded; longer than any path of the API
-  std::chrono::seconds idle_max{30};                   ///< between two requests of a connection
-  std::chrono::seconds request_max{30};                ///< from its first byte to its last
-  std::chrono::seconds answer_max{30};                 ///< maximum time to send a response
-  std::size_t descriptor_end = SIZE_MAX; ///< a socket from this number on is an extra connection
+  /// Maximum size of a request's body.
+  ///
+  /// The default holds two values in JSON.
+  std::size_t body_bytes_max = (2 << 20) + (64 << 10);
+  /// Maximum size of the request line and all headers.
+  std::size_t header_bytes_max = 64 << 10;
+  /// Advanced: maximum size of the request line, or of one header.
+  std::size_t line_bytes_max = 8'192;
+  /// Advanced: maximum size of a decoded path. The default exceeds any path of the API.
+  std::size_t path_bytes_max = 1'024;
+  /// Maximum time between two requests of a connection.
+  std::chrono::seconds idle_max{30};
+  /// Advanced: maximum time to receive a request, from its first byte to its last.
+  std::chrono::seconds request_max{30};
+  /// Advanced: maximum time to send a response.
+  std::chrono::seconds answer_max{30};
+  /// Advanced: a socket from this number on is an extra connection. The limit of open files lowers
+  /// it.
+  std::size_t descriptor_end = SIZE_MAX;
 
   /// Returns limits that leave descriptors to the node, in a process that can have `files`.
   [[nodiscard]] http_limits for_descriptors(std::size_t files) const {

@@ -19,13 +19,24 @@
 namespace understudy::web {
 
 struct port_options {
-  std::string certificate = {}; ///< empty: plain HTTP
+  /// PEM certificate for TLS at the port. See docs/operating/access.md.
+  ///
+  /// Empty: plain HTTP.
+  std::string certificate = {};
+  /// PEM private key of the port's certificate.
   std::string key = {};
-  std::string token_file = {};      ///< empty: requests need no token
-  std::string url = {};             ///< empty: derived from the address of the port
-  std::string read_token_file = {}; ///< with the tokens that only read
+  /// File with the tokens that the port demands.
+  ///
+  /// Empty: requests need no token.
+  std::string token_file = {};
+  /// URL at which browsers reach the port, if it differs from its address.
+  std::string url = {};
+  /// File with tokens that can only read, as for Prometheus.
+  std::string read_token_file = {};
+  /// Origins whose web pages may use the port.
   std::vector<std::string> allowed_origins = {};
-  std::vector<std::string> allowed_hosts = {}; ///< further names of a port on loopback
+  /// Further host names of a port on loopback.
+  std::vector<std::string> allowed_hosts = {};
 
   friend bool operator==(const port_options&, const port_options&) = default;
 };

@@ -3,7 +3,8 @@
 
 /// \file
 /// Checks the files of a service for `--check-config`. It opens no port and locks no directory, so
-/// it can run beside the node.
+/// it can run beside the node. Unlike a start, it refuses a certificate that has expired, or that
+/// does not match `--name` or `--authority`.
 
 #include <understudy/detail/cluster/storage/file_names.hpp>
 #include <understudy/detail/cluster/storage/posix_directory.hpp>
