@@ -494,6 +494,24 @@ TEST_CASE("no row of the table of errors is without an error, and none is there 
     CHECK(http_error_named(to_string(v)).name == to_string(v));
 }
 
+TEST_CASE("exactly the statuses 429 and 503 come with Retry-After") {
+  each_http_error([](const http_error& line) {
+    CHECK_MESSAGE(line.later == (line.status == 429 || line.status == 503), line.name);
+  });
+}
+
+TEST_CASE("the certainty of an error over HTTP agrees with had_no_effect") {
+  for (const auto& [code, name] : understudy::detail::errc_names) {
+    auto wanted = certainty::unknown;
+    if (understudy::had_no_effect(code) || code == errc::session_unknown)
+      wanted = certainty::not_applied;
+    else if (understudy::is_reply_lost(code) || code == errc::declined)
+      wanted = certainty::applied;
+    if (const auto line = http_error_named(name); line.name == name)
+      CHECK_MESSAGE(line.certainty == wanted, line.name);
+  }
+}
+
 TEST_CASE_FIXTURE(fixture, "unknown paths and methods are told apart") {
   CHECK(error_of(ask("GET", "/nothing")) == "404 no_such_route not_applied");
   CHECK(error_of(ask("GET", "/sessions")) == "405 method_not_allowed not_applied");
