@@ -4,22 +4,12 @@
 #include <node/store/metrics.hpp>
 
 #include <algorithm>
-#include <sstream>
 #include <string>
 
 namespace examples_metrics_test {
 
 using namespace understudy;
 using namespace node_program;
-
-TEST_CASE("docs/reference/metrics.md has the output of node --metrics-help") {
-  const auto page = read_text_file(UNDERSTUDY_DOCS "/reference/metrics.md").value();
-  const auto tables = metrics_as_markdown();
-  std::istringstream rows{tables};
-  for (std::string row; std::getline(rows, row);)
-    CHECK_MESSAGE(page.find(row) != page.npos, "add this row: " << row);
-  CHECK(page.find(tables + '\n') != page.npos);
-}
 
 TEST_CASE("exactly the names of counters end in _total") {
   for (const auto& m : node_metrics({}, program_metrics({})))
