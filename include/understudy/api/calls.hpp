@@ -18,7 +18,7 @@ namespace understudy {
 /// The freshness that a query requires.
 struct read_options {
   /// The freshness of the reply: `linearizable`, `session` or `local`. See
-  /// docs/start/concepts.md#reads.
+  /// `docs/start/concepts.md#reads`.
   enum consistency consistency = consistency::linearizable;
   /// Index that a `session` read must see, such as your newest `receipt::index`.
   log_index at_least = {};

@@ -38,10 +38,10 @@ struct node_options {
   /// The node program defaults to the computer's name.
   std::string name = {};
   /// Bootstraps a cluster, unless a seed or the directory already has one. See
-  /// docs/reference/membership.md#founding-with-found.
+  /// `docs/reference/membership.md#founding-with-found`.
   bool found = false;
   /// Number of nodes that bootstrap a cluster together, at most 64. See
-  /// docs/reference/membership.md#founding-with-expect.
+  /// `docs/reference/membership.md#founding-with-expect`.
   ///
   /// All have the same number, different names, and all their addresses as seeds. They wait until
   /// exactly that many run. If there is a cluster already, the node joins it. 0: it waits for a
@@ -54,13 +54,13 @@ struct node_options {
   /// Flags: `--seed`.
   std::vector<contact> seeds = {};
   /// The settings of a new cluster. An existing cluster keeps its own. See
-  /// docs/reference/admin.md#settings.
+  /// `docs/reference/admin.md#settings`.
   ///
   /// A node whose rules differ from its cluster's emits `settings_differ`, except for a default
   /// that has no flag, or `min_voters` without its flag.
   settings rules = {};
   /// The data with which you recover a lost cluster from C++. See
-  /// docs/reference/membership.md#recovery-from-c.
+  /// `docs/reference/membership.md#recovery-from-c`.
   ///
   /// Founds a new cluster with the data of a cluster that has permanently lost its majority: see
   /// `inherit`. Use it without `found`, `expect` and `seeds`. The new cluster keeps the old
@@ -94,7 +94,7 @@ struct node_options {
   monitor_options monitor = {};
 
   /// The threads on which the node's actors run: `event_loop`, `detached_core` or `scheduled`. See
-  /// docs/reference/caf.md#threads.
+  /// `docs/reference/caf.md#threads`.
   understudy::placement placement = placement::event_loop;
   /// Size of the newest changes that the node keeps for watchers. 0 turns watching off.
   std::size_t watch_bytes = watch_bytes_default;
@@ -120,7 +120,7 @@ struct node_options {
   node_parts parts = {};
 
   /// Joins again under a new id after an eviction. A service defaults to `true`. See
-  /// docs/reference/membership.md#after-an-eviction.
+  /// `docs/reference/membership.md#after-an-eviction`.
   ///
   /// The handles of the node stay valid. A node that was evicted while it was stopped always joins
   /// again.
@@ -132,13 +132,14 @@ struct node_options {
   interval view_lag = std::chrono::milliseconds{100};
 
   /// The node's zone, rack or data center. Voters spread over the zones. See
-  /// docs/operating/membership.md#survive-the-loss-of-a-zone.
+  /// `docs/operating/membership.md#survive-the-loss-of-a-zone`.
   ///
   /// It has at most 63 visible ASCII characters. All nodes without a zone count as one zone.
   std::string zone = {};
 
   /// Advanced: the path of a backup from which the `expect` nodes bootstrap their cluster. A
-  /// service sets it from its own `restore`. See docs/reference/storage.md#restoring-with---expect.
+  /// service sets it from its own `restore`. See
+  /// `docs/reference/storage.md#restoring-with---expect`.
   ///
   /// One of the nodes that have the file restores it, and the other nodes join. They wait if no
   /// node has the file, or if the files differ. It has no effect if `directory` or a seed has a
@@ -154,21 +155,21 @@ struct node_options {
   /// Flags: `--timing`.
   understudy::timing timing = timing::standard;
   /// Starts the node pinned, so that it does not vote. See
-  /// docs/operating/membership.md#keep-a-node-from-voting.
+  /// `docs/operating/membership.md#keep-a-node-from-voting`.
   ///
   /// It gets no seat until `unpin`, and cannot bootstrap a cluster.
   bool listener = false;
   /// Advanced: the profile whose times these options have. `set_timing` records it.
   understudy::timing times_of = timing::standard;
   /// Digest of a build that may start although its types differ from the recorded ones. **This can
-  /// destroy data.** See docs/reference/versions.md#overriding-the-check.
+  /// destroy data.** See `docs/reference/versions.md#overriding-the-check`.
   ///
   /// The build's error prints the digest, which cannot be a constant of that build. The option also
   /// covers its named actors. Once all members have this option and the same types, the cluster
   /// records those.
   std::string accept_types = {};
   /// Digest of a build that may start although replaying the log gives other replies. Use it for
-  /// one start. See docs/reference/versions.md#the-check-of-a-replay.
+  /// one start. See `docs/reference/versions.md#the-check-of-a-replay`.
   ///
   /// The option also covers the replay of a backup.
   std::string accept_replay = {};

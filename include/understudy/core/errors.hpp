@@ -32,7 +32,7 @@ enum class errc : std::uint8_t {
   /// An option, argument, parameter or header is invalid. The text names it.
   invalid_option = 1,
   /// `bootstrap` reached an existing cluster, or a cluster's only member met another cluster of its
-  /// service. See docs/reference/membership.md#restarts.
+  /// service. See `docs/reference/membership.md#restarts`.
   cluster_exists = 2,
   /// Another node with `found` bootstraps the cluster. Wait for it.
   another_founder = 3,
@@ -47,12 +47,13 @@ enum class errc : std::uint8_t {
   /// This incarnation has left the roster. The node can rejoin only under a new id.
   removed = 7,
   /// The request, its data or a query's reply exceeds a limit. See
-  /// docs/reference/guarantees.md#the-size-of-a-call.
+  /// `docs/reference/guarantees.md#the-size-of-a-call`.
   ///
   /// Split the request, or raise the limit.
   too_large = 8,
   /// Too many calls are open, a buffer or mailbox is full, or a burst leaves no time before the
-  /// deadline. Retry later, with fewer calls at once. See docs/operating/troubleshooting.md#bursts.
+  /// deadline. Retry later, with fewer calls at once. See
+  /// `docs/operating/troubleshooting.md#bursts`.
   ///
   /// Wait for `retry_after`. A retry in your own session may need a new number.
   overloaded = 9,
@@ -65,7 +66,7 @@ enum class errc : std::uint8_t {
   /// The state machine or a gate refused the request, or a query or snapshot threw.
   rejected = 13,
   /// The state machine cannot apply an entry. See
-  /// docs/operating/rescue.md#all-commands-fail-with-machine_stopped.
+  /// `docs/operating/rescue.md#all-commands-fail-with-machine_stopped`.
   ///
   /// The text has the reason.
   machine_stopped = 14,
@@ -96,12 +97,12 @@ enum class errc : std::uint8_t {
   settings_differ = 23,
   /// A similar change is in progress, or old data is being opened. Retry after a pause.
   ///
-  /// See docs/internals/rules.md#opening-old-data.
+  /// See `docs/internals/rules.md#opening-old-data`.
   busy = 24,
   /// A read or a wait timed out, and no write is in doubt.
   timed_out = 25,
   /// A build or a peer is too old, or its types would misread the data. See
-  /// docs/developing/evolving.md#a-node-refuses-your-build.
+  /// `docs/developing/evolving.md#a-node-refuses-your-build`.
   version_unsupported = 26,
   /// The node stopped after an internal error or a failed part. Restart it.
   node_broken = 27,
@@ -110,19 +111,19 @@ enum class errc : std::uint8_t {
   /// The text has the reason.
   not_admitted = 28,
   /// The directory does not exist, so create or mount it. If a running node lost its files, take a
-  /// backup before you restart it. See docs/operating/storage.md#files-were-removed.
+  /// backup before you restart it. See `docs/operating/storage.md#files-were-removed`.
   storage_missing = 29,
   /// Another process or node uses the directory.
   storage_in_use = 30,
   /// The directory has files of another program or node.
   storage_foreign = 31,
   /// A file is missing or damaged. Replace the node. See
-  /// docs/operating/storage.md#a-directory-is-damaged.
+  /// `docs/operating/storage.md#a-directory-is-damaged`.
   ///
   /// The text has the position.
   storage_damaged = 32,
   /// Disk space or file descriptors ran out, or snapshots keep failing. See
-  /// docs/operating/storage.md#snapshots-fail.
+  /// `docs/operating/storage.md#snapshots-fail`.
   storage_full = 33,
   /// A system call failed. The text names it.
   storage_failed = 34,
@@ -130,7 +131,8 @@ enum class errc : std::uint8_t {
   format_unsupported = 35,
   /// A majority of the voters remains. Start them instead of recovering.
   quorum_intact = 36,
-  /// The peer's certificate or cluster key was refused. See docs/operating/access.md#between-nodes.
+  /// The peer's certificate or cluster key was refused. See
+  /// `docs/operating/access.md#between-nodes`.
   ///
   /// The text has the reason.
   not_trusted = 37,
@@ -141,7 +143,7 @@ enum class errc : std::uint8_t {
   /// old name as `service_name`.
   service_mismatch = 39,
   /// Another process used a copy of the directory. Restart the node. See
-  /// docs/reference/membership.md#with-a-copied-directory.
+  /// `docs/reference/membership.md#with-a-copied-directory`.
   ///
   /// It then joins under a new id.
   directory_copied = 40,
@@ -160,14 +162,14 @@ enum class errc : std::uint8_t {
   /// A client of 0.11.0 gets `reply_too_large`.
   reply_purged = 44,
   /// The handler committed its changes, and returned this error. See
-  /// docs/developing/named-actors.md#decline-after-an-effect.
+  /// `docs/developing/named-actors.md#decline-after-an-effect`.
   ///
   /// The handler ended with `named::decline`. A client of 0.11.0 gets `reply_too_large`.
   declined = 45,
   // The request may have been applied.
   /// The deadline passed, the node stopped, or the message was set aside. The command may have been
   /// applied, so retry only with an id, a condition or a session. See
-  /// docs/developing/retries.md#retry-a-command.
+  /// `docs/developing/retries.md#retry-a-command`.
   outcome_unknown = 64,
 };
 

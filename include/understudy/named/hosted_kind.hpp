@@ -47,7 +47,7 @@ struct kind_options {
   /// Counts a handler's error as a failed attempt if no caller waits for it.
   bool retries_errors = false;
   /// Maximum number of blocking handlers that run in one host. See
-  /// docs/reference/named-actors.md#blocking-handlers.
+  /// `docs/reference/named-actors.md#blocking-handlers`.
   ///
   /// From 1 to 10,000.
   std::size_t threads_max = 256;

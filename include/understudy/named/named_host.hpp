@@ -37,7 +37,7 @@ inline constexpr interval stop_limit_default = std::chrono::seconds{5} + interva
 
 struct host_options {
   /// Maximum time for which a dead host blocks its names. See
-  /// docs/reference/named-actors.md#leases.
+  /// `docs/reference/named-actors.md#leases`.
   ///
   /// At least 100 ms. While the lease has lapsed, no handler begins. The actors are killed if the
   /// cluster does not confirm it within 30 s.
@@ -62,7 +62,7 @@ struct host_options {
   /// lease.
   bool keeps_lease = false;
   /// The version of a service that has no combined state machine. See
-  /// docs/reference/versions.md#the-version-of-a-service.
+  /// `docs/reference/versions.md#the-version-of-a-service`.
   ///
   /// It is the version of all kinds, with the effects of `understudy::service_version`. 0: that of
   /// the combined machine, if it declares one.

@@ -90,7 +90,7 @@ struct core_options {
   interval snapshot_turn_limit = std::chrono::seconds{30};
 
   /// Size of the log at which the leader refuses commands while snapshots fail. See
-  /// docs/operating/storage.md#snapshots-fail.
+  /// `docs/operating/storage.md#snapshots-fail`.
   ///
   /// It counts from the last snapshot, and must be positive. The log may also reach twice the size
   /// of that snapshot.

@@ -23,7 +23,7 @@ struct call_options {
   /// From 1 to 2^19.
   std::size_t calls_max = 16'384;
   /// Size of all open calls beyond which new calls fail with `overloaded`. See
-  /// docs/reference/guarantees.md#waiting-for-space.
+  /// `docs/reference/guarantees.md#waiting-for-space`.
   ///
   /// It must be positive, and includes a reserve for peers. A single larger call fails with
   /// `too_large`.
@@ -76,7 +76,7 @@ struct call_space {
 /// Options for the requests that a node takes.
 struct forwarder_options {
   /// Minimum time without a reply after which the node repeats a forwarded request. It also sizes
-  /// the backlog of a burst. See docs/internals/flow.md#windows.
+  /// the backlog of a burst. See `docs/internals/flow.md#windows`.
   ///
   /// It must be positive. It grows with slow replies, and with each attempt. A leader's backlog is
   /// about a quarter of this time.

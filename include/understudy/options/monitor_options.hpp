@@ -63,7 +63,7 @@ struct monitor_options {
   /// Advanced: maximum number of newcomers whose entries are not committed yet; > 0.
   std::size_t entering_max = 256;
   /// Decides which nodes may join. Without it, all are admitted. See
-  /// docs/reference/membership.md#admission.
+  /// `docs/reference/membership.md#admission`.
   ///
   /// The policy of the current leader applies.
   admission_policy admission = {};
@@ -87,7 +87,8 @@ struct monitor_options {
   /// `settings_differ` for them, unless the setting has a flag.
   settings default_rules = {};
   /// Advanced: with `found` or `expect`, the node bootstraps or restores only after `nodectl
-  /// bootstrap`. A service sets it. See docs/reference/membership.md#bootstrapping-beyond-loopback.
+  /// bootstrap`. A service sets it. See
+  /// `docs/reference/membership.md#bootstrapping-beyond-loopback`.
   bool awaits_bootstrap = false;
 };
 

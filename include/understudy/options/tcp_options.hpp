@@ -31,7 +31,7 @@ struct tcp_options {
   /// Port 0 stands for the listening port.
   std::string advertise = {};
   /// PEM files for TLS between nodes. In C++, use `security::credentials::load`. See
-  /// docs/operating/access.md#between-nodes.
+  /// `docs/operating/access.md#between-nodes`.
   ///
   /// Both peers must present a certificate. A node's certificate must contain the node's name or
   /// `cluster_name`.
@@ -72,7 +72,7 @@ struct tcp_options {
   /// the times that you changed.
   timing times_of = timing::standard;
   /// A key that the node also accepts while you change the key. See
-  /// docs/operating/access.md#change-the-cluster-key.
+  /// `docs/operating/access.md#change-the-cluster-key`.
   ///
   /// This process opens its own connections with `key`.
   ///

@@ -59,7 +59,7 @@ struct admin_options {
   bool insecure = false;
 
   /// HOST:PORT of the HTTP port, which serves `/livez`, `/readyz`, `/metrics` and your callers. See
-  /// docs/developing/json.md#offer-requests.
+  /// `docs/developing/json.md#offer-requests`.
   ///
   /// Empty: no such port. The node program defaults to `127.0.0.1:8080`.
   std::string probes = {};
@@ -77,9 +77,10 @@ struct admin_options {
 
   // The thread of the ports calls these functions, so they must not block.
 
-  /// Returns your own metrics. It must not block. See docs/developing/services.md#add-a-metric.
+  /// Returns your own metrics. It must not block. See `docs/developing/services.md#add-a-metric`.
   std::function<std::vector<metric>()> metrics = {};
-  /// A further condition of readiness. It must not block. See docs/reference/services.md#readiness.
+  /// A further condition of readiness. It must not block. See
+  /// `docs/reference/services.md#readiness`.
   std::function<bool()> is_ready = {};
   /// Advanced: only for your own `admin_port`. An operator has asked the node to leave. Do that,
   /// and call `report_leave`. Empty: the port drains, and makes the node leave.
@@ -100,7 +101,7 @@ struct admin_options {
   /// topics of `/topics/news` or `/topics/room/*`.
   std::vector<std::string> offers = {};
   /// Allows or refuses each offered call, in place of the port's token. See
-  /// docs/reference/services.md#the-hook-for-callers.
+  /// `docs/reference/services.md#the-hook-for-callers`.
   ///
   /// It also decides each topic of a stream. The port calls it only while the application is ready.
   web::authorizer authorize = {};

@@ -36,7 +36,7 @@ struct service_options {
   bool in_memory = false;
 
   /// Backup from which a node with an empty directory bootstraps a cluster. See
-  /// docs/operating/backups.md#restore-a-backup.
+  /// `docs/operating/backups.md#restore-a-backup`.
   ///
   /// A restart resumes that cluster. With `node.expect`, the nodes choose the node that restores.
   std::string restore = {};
@@ -46,7 +46,7 @@ struct service_options {
   /// The flag overrides `found`, `expect` and `seed` of the configuration file.
   std::string recover = {};
   /// Checks that this backup can be restored, and starts no node. See
-  /// docs/operating/backups.md#verify-a-backup.
+  /// `docs/operating/backups.md#verify-a-backup`.
   ///
   /// The backup may be a file, a pipe or `-`. The program exits with 0 or 1, or with 3 if it cannot
   /// copy a pipe to `TMPDIR`.
@@ -62,7 +62,7 @@ struct service_options {
   /// the function of `run_service`. The handlers of named actors get the same time afterwards.
   interval stop_limit = std::chrono::seconds{5};
   /// At a signal, the node leaves the cluster even if it has a directory. See
-  /// docs/operating/cluster.md#stop-a-node.
+  /// `docs/operating/cluster.md#stop-a-node`.
   bool leave_on_stop = false;
   /// Maximum time to pass on the seat or to leave. With 0, a stopping node keeps its seat.
   interval leave_limit = std::chrono::seconds{10};
@@ -76,7 +76,7 @@ struct service_options {
   /// Advanced: the name of `restore` in messages, for a program with its own command line.
   std::string restore_option = "understudy.restore";
 
-  /// Your own options. See docs/developing/services.md#add-an-option.
+  /// Your own options. See `docs/developing/services.md#add-an-option`.
   ///
   /// They win over the library's options of the same name.
   std::vector<program_option> own = {};

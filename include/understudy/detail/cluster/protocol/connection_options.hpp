@@ -39,7 +39,7 @@ struct connection_options {
   /// It must be positive.
   interval silence_max = std::chrono::seconds{1};
   /// Maximum size of a message, and therefore of a call. Give all nodes the same value. See
-  /// docs/reference/guarantees.md#the-size-of-a-call.
+  /// `docs/reference/guarantees.md#the-size-of-a-call`.
   ///
   /// It limits the body of a frame.
   std::size_t body_bytes_max = std::size_t{8} << 20;

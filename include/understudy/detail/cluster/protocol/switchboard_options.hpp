@@ -23,7 +23,7 @@ struct switchboard_options {
   /// Advanced: maximum number of unidentified connections; > 0. The oldest is closed first (T4).
   std::size_t strangers_max = 128;
   /// A node that refuses connections counts as dead at once. The flag turns this off. See
-  /// docs/operating/networks.md#a-proxy-refuses-connections.
+  /// `docs/operating/networks.md#a-proxy-refuses-connections`.
   ///
   /// This applies to a node that was connected. Set it to false behind a proxy that refuses
   /// connections for its hosts. Then a node without a directory counts as gone only after a long
