@@ -14,8 +14,8 @@ public:
   run_failed(std::string rule, const std::string& report)
       : std::runtime_error{report}, rule_{std::move(rule)} {}
 
-  /// Returns the id of the broken rule in docs/reference/rules.md, or a description of another
-  /// failure.
+  /// Returns the id of the broken rule in docs/internals/simulator-rules.md, or a description of
+  /// another failure.
   [[nodiscard]] const std::string& rule() const { return rule_; }
 
 private:

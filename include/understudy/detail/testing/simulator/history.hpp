@@ -28,7 +28,8 @@
 
 namespace understudy::testing {
 
-/// Thrown when a node breaks a rule. `id` is the rule in docs/reference/rules.md, such as I5.
+/// Thrown when a node breaks a rule. `id` names a rule of docs/internals/simulator-rules.md, such
+/// as I5.
 class invariant_violated : public std::runtime_error {
 public:
   invariant_violated(std::string id, member_id who, const std::string& seen)

@@ -2,8 +2,8 @@
 #pragma once
 
 /// \file
-/// Checks the rules of docs/reference/rules.md that hold after every event, whatever faults have
-/// occurred.
+/// Checks the rules of docs/internals/simulator-rules.md that hold after every event, whatever
+/// faults have occurred.
 ///
 /// The checker keeps its own history and compares the nodes with it. It reads only the data of a
 /// node, never the conclusions that the node draws from them.

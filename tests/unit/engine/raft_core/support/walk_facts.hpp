@@ -19,7 +19,7 @@ namespace support {
 using namespace understudy;
 
 /// Thrown when a node breaks a rule. The text begins with the id of the rule in
-/// docs/reference/rules.md.
+/// docs/internals/simulator-rules.md.
 class violation : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
