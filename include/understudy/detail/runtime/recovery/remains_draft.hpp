@@ -31,7 +31,8 @@
 namespace understudy {
 
 /// An unfinished file that only its owner can read. The destructor removes it. If the file system
-/// has files without a name, even a killed process leaves nothing.
+/// has files without a name, even a killed process leaves nothing. On other file systems, such as
+/// NFS, it leaves a file `.understudy-*`, which the operator may delete.
 class remains_draft {
 public:
   remains_draft(std::filesystem::path path, if_exists then) : path_{std::move(path)}, then_{then} {}
