@@ -4,6 +4,13 @@
 /// \file
 /// A live web page of the cluster, for any HTTP server. docs/reference/services.md shows how to
 /// serve it.
+///
+/// Pass the GET requests below a path to the blocking `page` or to `async_page`, and put the URL
+/// into `node_options::pages.open`. Both need nlohmann/json. The page has no access control, and
+/// its JSON may change with any release.
+///
+/// While the page is open, its node polls every member one to three times a second, plus once for
+/// each viewer who selects a node. A member shows `no reply` after half a second.
 
 #include <understudy/detail/base/core/text/enum_text.hpp>
 #include <understudy/detail/service/page/actor_script.hpp>

@@ -13,6 +13,20 @@
 /// \endcode
 ///
 /// Link `understudy::compiled_service`, or `understudy::service` for headers only.
+///
+/// A service affects its process in these ways:
+/// - `run_service` restores the signal handlers and the limit of open files when it returns. After
+///   `start_service`, the limit stays raised. Child programs inherit that limit, but no descriptors
+///   or signal settings. The application's threads may start before the service.
+/// - Connections take descriptors from 1,024 on while the limit allows it, so that other libraries
+///   can use `select`.
+/// - The library's configuration and each node reopen closed standard streams on `/dev/null`.
+/// - The library raises no SIGPIPE, and retries interrupted system calls. Locales affect only the
+///   system's own error texts.
+/// - Under `mlockall`, each thread locks its whole `ulimit -s` unless the flags include
+///   `MCL_ONFAULT`. The large stack for nested values locks only the pages that it uses.
+/// - The service sends systemd `READY=1` once it has opened its ports and loaded its data.
+/// - Kept objects outlive the blocking handlers of named actors.
 
 #include <understudy/detail/base/core/tools/seam.hpp>
 #include <understudy/detail/service/process/application.hpp>

@@ -78,6 +78,11 @@ struct admin_options {
   service_description api = {};
   /// The requests that the second port takes as JSON, such as `place`, `stock.get` or
   /// `order/cancel`. It streams the topics of `/topics/news` or `/topics/room/*`.
+  ///
+  /// The requests of `mailboxes` cannot be offered. If several members are `mailboxes`, write
+  /// `orders:order/cancel`. An adopted member also keeps its names without the tag. The second of
+  /// two types with one name gets the suffix `_2`, and the second of two such tags gets its
+  /// number, as in `stock_5`.
   std::vector<std::string> offers = {};
   /// Decides each call of an offer and each topic of a stream, in place of the port's token. The
   /// port calls it only while the application is ready.

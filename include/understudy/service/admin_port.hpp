@@ -62,7 +62,7 @@ public:
 
   /// Handles a request that the application's own server has received, with the tokens of `access`.
   /// Any thread may call it, and the `more` of a response. The callbacks must not block. Destroy
-  /// all responses before this object.
+  /// all responses before this object. All routes except the probes need tokens or `insecure`.
   void answer(web::http_request asked, web::http_reply reply) const;
 
   /// These return HOST:PORT with the actual port, or an empty text.

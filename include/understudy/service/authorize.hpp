@@ -3,6 +3,10 @@
 
 /// \file
 /// The types of `admin_options::authorize`. docs/developing/json.md is the manual.
+///
+/// The hook sees only calls with a valid body. After `nodectl finish-update`, the idempotency key
+/// of a caller with the port's token also matches the same key without a caller. A retry therefore
+/// runs only once when an update adds the hook.
 
 #include <understudy/detail/named/mailboxes/letter_port.hpp>
 #include <understudy/http/http_message.hpp>

@@ -24,6 +24,9 @@ namespace understudy::web {
 /// Handles a request in the thread of the ports, so it must not block. Any thread may call the
 /// reply, and the request is valid until then. An exception or a dropped reply gives status 500.
 /// A reply has no effect after its caller has hung up.
+///
+/// A `Content-Type` header overrides the response's `type`. The statuses 204, 205 and 304 have no
+/// body. A status outside 200 to 599, or a header with a control character, gives status 500.
 using route_handler = std::function<void(const http_request&, http_reply)>;
 
 /// Answers a request of a `route_handler` with the server-sent events of a topic, or of a list of

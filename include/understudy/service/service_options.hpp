@@ -54,6 +54,7 @@ struct service_options {
   std::string directory_option = "understudy.directory";
   std::string restore_option = "understudy.restore";
 
+  // If an own option has the name of one of the library's, that remains as `--understudy.NAME`.
   std::vector<program_option> own = {}; ///< the application's options, which win over equal names
   std::string summary = {};             ///< the first line of `--help`
   std::string examples = {};            ///< the text after the options in `--help`

@@ -3,6 +3,10 @@
 
 /// \file
 /// Executes the commands of nodectl that show and repair the data of any service.
+///
+/// `call` keeps the limits that a `set_limits` does not name, and repeats a queue's `purge` and
+/// `revive_all` until all jobs are done. `actors --stuck` and `actor` list up to 1,024 mailboxes or
+/// messages, and `--stuck` omits paused names.
 
 #include <understudy/detail/service/http/http_limits.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>

@@ -3,6 +3,11 @@
 
 /// \file
 /// Prints the commands in the logs of the nodes, for `nodectl history`.
+///
+/// If no node has some entries in between, nodectl names those and exits with 3. The history omits
+/// the steps within a transaction. A node remembers the newest 8,192 results without an effect,
+/// which are marked `NOT APPLIED`. `<` marks an entry that can be older than its time. An entry
+/// before a pause of the leader's process is older too, but has no mark.
 
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/http/http_parameters.hpp>

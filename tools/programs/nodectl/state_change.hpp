@@ -3,6 +3,9 @@
 
 /// \file
 /// Replaces the state of a named actor, for `nodectl set-state`.
+///
+/// The node refuses unknown fields, fields of a version that is not in use, and a nested object
+/// with missing fields. The whole state must fit an HTTP body, with at most 1,000,000 values.
 
 #include "data_client.hpp"
 #include "data_options.hpp"

@@ -3,6 +3,9 @@
 
 /// \file
 /// Keeps the newest events of a node, and serves them as `GET /admin/events`.
+///
+/// `process` and `number` identify an event, and `when` is in UTC. `who`, `index` and `error` are
+/// empty or 0 if the event has none. `detail` is cut after 1,000 bytes.
 
 #include <understudy/core/node_event.hpp>
 #include <understudy/core/time.hpp>

@@ -3,6 +3,14 @@
 
 /// \file
 /// The limits and the counters of an HTTP server.
+///
+/// The node reserves open files for its storage: an eighth of the process's limit plus 16, but at
+/// most a quarter. With fewer free files than twice that reserve, it refuses HTTP connections,
+/// except for probes and the admin port. Below the reserve, it also refuses clients. Other nodes
+/// may use an eighth of the reserve.
+///
+/// Incomplete headers may use 32 MiB a port. That limit, and the limit of all requests and
+/// responses, refuse only headers, requests and values above 16 KiB.
 
 #include <algorithm>
 #include <array>

@@ -5,6 +5,11 @@
 /// An HTTP server that calls a function for each request.
 ///
 /// Boost.Beast is slow to compile. So only the engine includes the headers in `beast/`.
+///
+/// A request of HTTP/1.1 needs one `Host`, and a body needs one `Content-Length` or
+/// `Transfer-Encoding: chunked`. After an invalid header or length, the server replies 400 and
+/// closes the connection. It discards the body of a request without a valid token for up to 30 s.
+/// After the drain, it closes connections that are idle for half a second.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/ids.hpp>
