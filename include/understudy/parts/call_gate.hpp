@@ -3,6 +3,11 @@
 
 /// \file
 /// A ready-made part that checks typed commands and queries in front of the forwarder.
+///
+/// The gate can see a request more than once, because it checks each retry. The caller gets the
+/// gate's text with `rejected`, unless the gate chose `overloaded`. The watcher of one member of a
+/// combined machine fetches the changes of all members, so a gate cannot restrict it to that
+/// member.
 
 #include <understudy/detail/cluster/roster/roster.hpp>
 #include <understudy/detail/engine/request_forwarder/duplicate_filter.hpp>

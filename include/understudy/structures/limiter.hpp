@@ -11,6 +11,10 @@
 ///
 /// docs/developing/structures.md is the manual. The bytes and the effect of a released command
 /// never change.
+///
+/// Callers that name different rates for one key together get at most the higher rate and the
+/// larger burst. The reply to `peek` can be 100 ms old. The arithmetic is exact, and needs a 64-bit
+/// target.
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/detail/base/machine/machine_code.hpp>

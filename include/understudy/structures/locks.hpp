@@ -9,6 +9,10 @@
 ///
 /// A lease ends at its deadline or with a release. It does not end with a session, because an
 /// evicted holder may still run.
+///
+/// With `lock_client`, a process can have 1,000,000 waits and held locks for each structure. Its
+/// callbacks without an executor share one thread, and should not block. It uses a grant only if
+/// the reply arrives within 45 % of the lease.
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/usage_meter.hpp>

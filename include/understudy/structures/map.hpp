@@ -12,6 +12,13 @@
 ///
 /// docs/developing/structures.md is the manual. The bytes and the effect of a released command
 /// never change.
+///
+/// A key is missing from its deadline on. Watchers get `expired` shortly afterwards, unless a
+/// command changes the key first. The `ttl` in a reply can be up to a second too long.
+///
+/// In a command of your own, pass `applied_at::stamp` as `now` to the lookups. `why_refused` and
+/// `would_be_done` check one command against the current state, so put several changes into one
+/// `transact`.
 
 #include <understudy/core/usage_meter.hpp>
 #include <understudy/detail/base/core/tools/library_message.hpp>

@@ -12,6 +12,10 @@
 ///
 /// The entry that makes a job ready reserves it for the first waiting worker. The attempt begins
 /// only with that worker's next `claim`. So a worker that has died in line costs no attempt.
+///
+/// A finished job counts towards `jobs_max` while its unique id is taken. `purge` frees an id, as
+/// does `erase` of an unfinished job. A retried or revived job does not take a freed id back. A
+/// pause outlasts `purge`.
 
 #include <understudy/core/machine_port.hpp>
 #include <understudy/core/usage_meter.hpp>
