@@ -3,6 +3,10 @@
 
 /// \file
 /// Converts revisions to entity tags, and `If-Match` and `If-None-Match` to tests (RFC 9110, 13.1).
+///
+/// Both headers accept `*` or up to 128 tags. A weak tag never satisfies `If-Match`. A failed
+/// `If-None-Match` gives status 304 for `GET`, and 412 for a write. `GET` and `DELETE` of a missing
+/// key always give 404. `conditional=true` refuses a write without either header.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/structures/revision.hpp>

@@ -3,6 +3,15 @@
 
 /// \file
 /// Handles the requests for locks. lock_lines.hpp describes how a caller waits.
+///
+/// `timeout` limits only the time to join the line, and `ttl` starts with the grant. These events
+/// affect a wait:
+/// - If the caller closes its connection, it leaves the line, and a lock that it just got passes
+///   on.
+/// - If `/clear` deletes the lock, the caller gets status 423 within four seconds.
+/// - If the session asks with a new number, it keeps its place, and the earlier request fails.
+/// - If the node drains, or has no leader for ten seconds, the error has the certainty `unknown`.
+/// - If the node dies, the place or a lock that was granted meanwhile expires within ten seconds.
 
 #include "http_call.hpp"
 #include "transaction_json.hpp"

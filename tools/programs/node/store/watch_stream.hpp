@@ -3,6 +3,14 @@
 
 /// \file
 /// Serves `GET /watch` as server-sent events.
+///
+/// `Last-Event-ID` or `lastEventId` overrides `from`. The stream is ASCII, with JSON escapes for
+/// other characters. A lock that passes to a waiter is one event, with a `delete` and then a `put`.
+///
+/// With `Accept: text/event-stream`, the progress of an idle stream is a `progress` event with
+/// empty data, because some readers keep only the ids of events with data. An `EventSource` gives
+/// up after an error status, so a request that accepts only that type gets a `failure` event
+/// instead of status 503 or 504.
 
 #include "../library.hpp"
 #include "history_reads.hpp"
