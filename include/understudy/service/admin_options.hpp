@@ -99,6 +99,11 @@ struct admin_options {
   ///
   /// It takes requests such as `place`, `stock.get` or `order/cancel` as JSON, and streams the
   /// topics of `/topics/news` or `/topics/room/*`.
+  ///
+  /// The requests of `mailboxes` cannot be offered. If several members are `mailboxes`, write
+  /// `orders:order/cancel`. An adopted member also keeps its names without the tag. The second of
+  /// two types with one name gets the suffix `_2`, and the second of two such tags gets its
+  /// number, as in `stock_5`.
   std::vector<std::string> offers = {};
   /// Allows or refuses each offered call, in place of the port's token. See
   /// `docs/reference/services.md#the-hook-for-callers`.

@@ -78,7 +78,7 @@ struct service_options {
 
   /// Your own options. See `docs/developing/services.md#add-an-option`.
   ///
-  /// They win over the library's options of the same name.
+  /// They win over the library's options of the same name, which remain as `--understudy.NAME`.
   std::vector<program_option> own = {};
   std::string summary = {}; ///< the first line of `--help`
   /// Advanced: the text after the options in `--help`.
