@@ -45,7 +45,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the stages `released` and `packages` read the commits of releases
-      - if: contains(fromJSON('["newest", "compilers", "deployers"]'), matrix.stage)
+      - if: contains(fromJSON('["compilers", "deployers"]'), matrix.stage)
         uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

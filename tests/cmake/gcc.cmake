@@ -15,8 +15,15 @@ if(NOT TARGET node)
   return()
 endif()
 
-# The stages `warnings` and `newest` only parse the engine, every header, the README's service, the
-# starter and both programs.
+# understudy_parse(<target> <source>...) checks sources for warnings, and generates no code.
+function(understudy_parse target)
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${ARGN})
+  target_link_libraries(${target} PRIVATE understudy_dev understudy::service CLI11::CLI11)
+  target_compile_definitions(${target} PRIVATE UNDERSTUDY_COMPILED)
+  set_target_properties(${target} PROPERTIES COMPILE_WARNING_AS_ERROR ON
+    CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
+endfunction()
+
 set(readme "${PROJECT_SOURCE_DIR}/README.md")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${readme}")
 file(READ "${readme}" text)
@@ -24,14 +31,13 @@ string(REGEX MATCH "```cpp\n([^`]*)" _ "${text}")
 file(CONFIGURE OUTPUT readme_service.cpp CONTENT "${CMAKE_MATCH_1}" @ONLY)
 understudy_glob(starter "${PROJECT_SOURCE_DIR}/examples/starter" *.cpp)
 list(TRANSFORM starter PREPEND "${PROJECT_SOURCE_DIR}/examples/starter/")
-add_library(gcc_warnings OBJECT EXCLUDE_FROM_ALL system/install/engine.cpp
-  "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter}
+understudy_parse(parsed_examples "${CMAKE_CURRENT_BINARY_DIR}/readme_service.cpp" ${starter})
+add_dependencies(stage_gcc parsed_examples)
+
+# Only the stage `compilers` builds this target, with the newest libraries. The stage `gcc` compiles
+# the same files below.
+understudy_parse(parsed_programs system/install/engine.cpp
   $<TARGET_PROPERTY:node,SOURCES> $<TARGET_PROPERTY:nodectl,SOURCES>)
-target_link_libraries(gcc_warnings PRIVATE understudy_dev understudy::service CLI11::CLI11)
-target_compile_definitions(gcc_warnings PRIVATE UNDERSTUDY_COMPILED)
-set_target_properties(gcc_warnings PROPERTIES COMPILE_WARNING_AS_ERROR ON
-  CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/tools/cmake/only_look")
-add_dependencies(stage_warnings gcc_warnings)
 
 # The remaining programs use no archive. One file has the whole engine, as the manual shows. It also
 # includes every header, so that the compiler's warnings cover them.

@@ -46,9 +46,8 @@ understudy_stage(released
 understudy_stage(packages docs.tutorial install.*)
 understudy_stage(browser ui.*)
 understudy_stage(models model)
-understudy_stage(gcc containers.O* gcc.*)
+understudy_stage(gcc compatibility.job_service_header_only containers.O* gcc.*)
 understudy_stage(optimized optimized.* sweep)
-understudy_stage(headers compatibility.job_service_header_only)
 
 # The usual times above a minute, in seconds on an idle host with two slow processors.
 understudy_usual_time(150

@@ -64,15 +64,16 @@ function(understudy_example target source library)
 endfunction()
 
 # Each example must also work with the headers alone. An optimized build of one takes minutes.
-# So the stage `alone` only compiles them, and this one links two services.
+# So the stage `alone` only compiles them, and the stage `gcc` links two services.
 # The program header_only below has the link line of a program that is no service.
 set(today "${PROJECT_SOURCE_DIR}/examples")
 set(programs services/*.cpp nodes/*.cpp extending/*.cpp starter/*.cpp)
-if(CMAKE_BUILD_TYPE STREQUAL "Release")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR CMAKE_BUILD_TYPE STREQUAL "Release")
   foreach(name IN ITEMS bank job_service)
     understudy_example(${name}_header_only "${today}/services/${name}.cpp" understudy::understudy)
     target_compile_options(${name}_header_only PRIVATE -O0)
-    add_dependencies(stage_headers ${name}_header_only)
+    add_dependencies(stage_gcc ${name}_header_only)
+    add_dependencies(system_tests ${name}_header_only)
   endforeach()
 endif()
 
