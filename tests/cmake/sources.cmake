@@ -11,7 +11,7 @@ set_tests_properties(style.format PROPERTIES SKIP_REGULAR_EXPRESSION "clang-form
 understudy_test(style.counts "${style}/counts")
 understudy_test(style.no_skips "${style}/no_skips")
 
-foreach(name IN ITEMS changed_files registry setup stages tiers)
+foreach(name IN ITEMS changed_files mutants registry setup stages tiers)
   understudy_test(tools.${name} "${CMAKE_CURRENT_SOURCE_DIR}/system/tools/${name}")
 endforeach()
 understudy_test(support.harness "${CMAKE_CURRENT_SOURCE_DIR}/support/harness_test")
