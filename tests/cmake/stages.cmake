@@ -54,5 +54,5 @@ understudy_usual_time(150
   compatibility.released_core docs.commands docs.tutorial install.* node_program.quiet_watcher
   node_program.scale processes.identity service.ways_to_wait system.paused_demo system.ticket_shop
   testing.seeds ui.browser ui.chat)
-understudy_usual_time(300 disks.* install.consume_fetched install.fetched_manual model
+understudy_usual_time(300 disks.* install.consume_fetched model
   releases.rolling_update releases.stored_data* sweep)

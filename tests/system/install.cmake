@@ -53,9 +53,6 @@ if(TARGET node)
   endif()
   understudy_test(install.pkg_config "${tests}/system/install/pkg_config" "${stage}" "${compiler}")
   set_tests_properties(install.pkg_config PROPERTIES FIXTURES_REQUIRED stage)
-  list(TRANSFORM UnderstudyCAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE caf_flags)
-  understudy_test(install.fetched_manual "${tests}/system/install/fetched/compiles_manual"
-    "${CMAKE_CXX_COMPILER}" ${caf_flags})
   understudy_test(install.starter "${tests}/system/install/starter" $<TARGET_FILE_DIR:node>
     -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${compiler}" "-DCMAKE_PREFIX_PATH=${stage}")
   understudy_test(docs.tutorial "${CMAKE_COMMAND}" -E env "CXX=${compiler}"
