@@ -38,6 +38,15 @@ struct topic_request {
 ///
 /// A subscriber gets one batch at a time, and each event once and in order. The first batch
 /// confirms the subscription, and may be empty.
+///
+/// A subscription survives a rejoin of its node, and at a client the replacement of all nodes.
+/// After an eviction it stays interrupted until the node stops. If it has no cursor and ends before
+/// it began, `batch::next` stands for "now".
+///
+/// The subscribers of a process share their queries, so a gate admits them to all topics or to
+/// none. The process decodes each event once, and caches about 16 MiB for up to two seconds. A slow
+/// subscriber holds one batch of about 64 KiB. An idle process asks the leader once a second. While
+/// other topics are busy, the first event after a pause can be 5 ms late.
 template <class Payload = std::string> class topic_client {
 public:
   using batch = topic_batch<Payload>;
@@ -46,6 +55,8 @@ public:
 
   /// Runs `callback` on `on` for each batch. With `{}` as the executor, it runs in the thread that
   /// serves all subscribers, and must not block. After a stop request, a last batch follows.
+  ///
+  /// If `callback` throws, or `on` drops the task, the subscription ends without a last batch.
   void subscribe(executor on, const topic_request& what, std::function<void(const batch&)> callback,
                  const std::stop_token& stop = {}) const {
     understudy::detail::subscribe_callback(

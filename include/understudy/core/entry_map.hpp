@@ -35,6 +35,10 @@ namespace detail {
 ///
 /// References and iterators stay valid as those of `Items` do, but only until their message ends.
 /// Const access decodes an item too, so only one thread may use a container.
+///
+/// A container throws if it does not have its entries: in the kind's `serialize`, and in the result
+/// of `named_client::state`. A query runs again after it has fetched further entries. If it takes
+/// its key from a field that changes all the time, it may never catch up, so use a message instead.
 template <class Items, std::uint32_t Since> class entry_container final : public entry_field {
   static constexpr bool is_map = requires { typename Items::mapped_type; };
   using position = Items::iterator;

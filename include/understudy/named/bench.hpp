@@ -95,6 +95,10 @@ namespace understudy::testing {
 /// Each call returns when all further work waits for a later time. Only `advance`, `request`,
 /// `wait_for_change` and a handler that waits in `named::request` move the time. After an exception
 /// of `M`, or beyond `steps_max`, all calls fail with that reason.
+///
+/// A blocking handler that waits in `named::request` runs the bench until the reply arrives. Only
+/// the blocking handlers that its target needs begin meanwhile. The bench ignores `threads_max`,
+/// and at most 100 handlers can wait for each other.
 template <state_machine M = structures::mailboxes, class Boxes = void> class actor_bench {
 public:
   /// `first` is the state machine with which nodes start.

@@ -44,10 +44,16 @@ struct kind_options {
   /// An error in a message without a caller counts as a failed attempt.
   bool retries_errors = false;
   /// Maximum number of blocking handlers that run in one host, from 1 to 10,000.
+  ///
+  /// A thread exits after 10 idle seconds. Near the process's limit of threads, the pools leave 12
+  /// threads free, but each kind gets one. The host finds that limit by briefly starting idle
+  /// threads, and the application can fail to start a thread meanwhile.
   std::size_t threads_max = 256;
   /// A name begins its next message before the last result has committed. If that result fails, the
   /// later messages run again. So set it only if the handlers have no effect outside the cluster.
   /// Tasks and blocking handlers still wait, and so do those that can return a promise.
+  ///
+  /// A message can run although it is then canceled. A message that runs again loses no attempt.
   bool runs_ahead = false;
   /// Maximum number of entries in all fields of one name that are stored by entry, up to 10^9.
   std::uint32_t entries_max = 1'000'000;
@@ -164,6 +170,10 @@ template <class... Kinds, class... Shared>
 ///
 /// `using blocking = commands<...>` in the kind lists the messages whose handlers may block.
 /// `static kind_options hosting()` sets its options.
+///
+/// A message needs a `using reply` if its handler takes over eight shared objects, or is a template
+/// over their types. A message is set aside if its handler returns a number that does not fit the
+/// `reply`.
 template <actor_kind K, class... Shared>
   requires(!std::invocable<Shared, caf::event_based_actor*, named<K>> && ...)
 [[nodiscard]] hosted_kind kind(Shared... shared) {

@@ -31,6 +31,11 @@ class mailboxes;
 /// Identifies a message to one name in all retries, with 1 to 256 bytes. A repetition never runs.
 /// It waits for the first message, or gets its stored reply or refusal. Another message with the
 /// same key fails with `sequence_reused`.
+///
+/// The comparison ignores the delay, and the order in unordered containers. A retry of an accepted
+/// key is never refused because its name is busy or paused. At most 256 retries wait for one
+/// message, and beyond that the oldest gets `outcome_unknown`. Towards its limit, a key counts 256
+/// bytes, its reply, and twice the size of key, kind and name.
 using idempotency_key = std::optional<std::string_view>;
 
 namespace detail {
@@ -52,6 +57,9 @@ template <actor_kind K> using named_actor = typename detail::kind_interface<K>::
 ///
 /// A handler uses `named::request` and `named::send`. In its thread, a message without a key is
 /// refused, because each attempt would send it again.
+///
+/// If the handler of a behavior returns a promise or a `caf::result`, its whole actor has that
+/// restriction until the message ends.
 class named_client {
 public:
   /// `from` is a node or a client of `mailboxes`, or such a member of a combined state machine.

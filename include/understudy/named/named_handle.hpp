@@ -67,6 +67,10 @@ template <class M, class Q> expected<bytes> encode_member_query(const void* what
 /// reply, the timers and all calls of `send`, `submit` and `erase` then commit together. A refusal
 /// discards them. A negative delay counts as 0, and a longer one than `duration_max` as that.
 ///
+/// In a handler that returns a `task`, the message and this object stay valid throughout. Another
+/// task begins at its `co_await`, and an `async_` call begins at once. A waiting task counts
+/// towards `active_max`.
+///
 /// `K` is an `actor_kind`, but may still be incomplete where it declares its handlers.
 template <class K> class named {
 public:
@@ -101,6 +105,14 @@ public:
   /// with an effect. The message is set aside if its handler skips such a request, or refuses after
   /// it. The error `declined` has had an effect. Any other error has had none, or else the result
   /// of this attempt is discarded.
+  ///
+  /// After a wait or the loss of a host, an attempt gets all earlier results. A request is never
+  /// sent again, even if an operator erases it. An attempt that waits for a reply is deferred at
+  /// `handle_limit`, and each second while the target is paused. The last attempt to wait is also
+  /// deferred if all threads of its kind wait for that kind.
+  ///
+  /// The results of the queries before a request have at most 512 KiB. Each open request carries
+  /// them, up to 16 MiB in all, and they count towards `bytes_max` until the message is finished.
   template <actor_kind To = K, class M>
   pending<expected<reply_of<To, M>>> async_request(std::string_view to, const M& what,
                                                    const request_options& how = {}) const {
@@ -171,6 +183,10 @@ public:
   /// effect, and the attempt has failed. So all but the last need members with a cheap `freeze`.
   /// If a structure finds a bound or a condition unmet, none takes effect either, and the open
   /// message is refused.
+  ///
+  /// A condition is unmet if the reply has `done == false`, or has no permit or lock. A queue's
+  /// `erase` and `set_paused` have no condition. Unless it comes last, a command of the combined
+  /// machine needs `freeze` in all members. Watchers see each command.
   template <class To = void, class Command>
   void submit(const Command& what, const submit_options& how = {}) const {
     own_->submit({wire::detail::view_of(what), detail::encode_submission<To, Command>},
@@ -191,6 +207,10 @@ public:
   /// time. The timer skips the ticks that it has missed, and continues after a failed tick. A
   /// period is above 0, and counts as at least 1 ms. A timer that already runs with this message
   /// and this period keeps its rhythm, unless you cancel it first.
+  ///
+  /// A period of 0 sets the open message aside. Of the failed ticks, only the newest stays set
+  /// aside. An earlier tick also stays if it has made a request with an effect, or has ended two
+  /// hosts. It then even outlasts `cancel_timer`, after which it can only be erased.
   template <class M>
   void set_periodic_timer(std::string_view key, const M& what, any_interval period,
                           any_interval first) const {
@@ -243,6 +263,9 @@ public:
   ///
   /// The time is unknown for a moment after an election, and until the cluster uses protocol
   /// version 13. The call then ends the handler as `refuse` does, and the message runs again later.
+  ///
+  /// A jump of the leader's clock also makes the time unknown for a moment. If the leader's
+  /// computer was suspended together with its clock, the time can be old until the next heartbeat.
   [[nodiscard]] calendar_time now() const { return own_->now(); }
 
   /// Returns the time that the open message had spent in its mailbox when this actor got it.

@@ -38,6 +38,11 @@ inline constexpr interval stop_limit_default = std::chrono::seconds{5} + interva
 struct host_options {
   /// Maximum time for which a dead host blocks its names. At least 100 ms. While it has lapsed, no
   /// handler begins. The actors are killed if the cluster does not confirm it within 30 s.
+  ///
+  /// A pause of the whole process counts against neither those 30 s nor `handle_limit`. Names move
+  /// before the lease expires if their node refuses connections, unless that has already been a
+  /// false alarm since the node's start. With a lease of 2 s, an outage of 1.1 s can restart the
+  /// actors that are always on.
   interval lease = std::chrono::seconds{10};
   /// Time from the start of a handler, after which its actor is killed and the attempt counts.
   interval handle_limit = std::chrono::seconds{30};

@@ -200,6 +200,9 @@ template <class M, class... Samples>
 
 /// Fails with `rejected`, and names each field that `serialize` leaves out without `not_stored`. It
 /// searches the aggregates in the states, requests, messages and replies of `M` and `Kinds`.
+///
+/// It skips opaque types, and structs with over 32 fields, constructors, private fields,
+/// bit-fields, built-in arrays or bases.
 template <state_machine M, structures::actor_kind... Kinds>
 [[nodiscard]] expected<void> check_stored_fields(const M& first = M{}) {
   return releases::guarded([&] {

@@ -13,6 +13,10 @@
 /// The mark itself takes no bytes. So data of version 1 is what the type wrote before it had marks.
 /// A field that the data lacks keeps its initial value. docs/developing/evolving.md describes a
 /// whole release.
+///
+/// Before the switch, the JSON of an offered route omits an added field, and a request may have it
+/// with its initial value. A reply of a named actor or an event omits it only if it has that value,
+/// and never in a service with separate versions. `nodectl` shows all fields.
 
 #include <cstdint>
 #include <tuple>

@@ -58,6 +58,11 @@ template <std::uint32_t Cluster, class Tag, std::uint32_t Version> struct raises
 /// The application's types in the structure `Tag` have their fields up to `added_in<Version>` from
 /// the cluster's version `Cluster` on. They follow the member's version only until its first such
 /// row.
+///
+/// A type in several members needs a row for each, and `check_compatibility` reports a missing row
+/// or a low mark. If a command of the combined machine has the type too, its mark also counts as a
+/// version of that machine, and a higher mark prevents the start. In a query, or inside an
+/// optional, a list or a variant, it causes only a warning.
 template <std::uint32_t Cluster, class Tag, std::uint32_t Version> struct raises_fields {
   static_assert(detail::holds_foreign_fields<typename Tag::machine>,
                 "raises_fields is for ready-made structures: use raises_member for this member");

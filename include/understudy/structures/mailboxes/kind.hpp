@@ -21,7 +21,11 @@
 /// kinds of a host count their versions together.
 ///
 /// A later version can be a new struct. It names the earlier one as `previous`, and converts its
-/// state in `static cart from(const previous&)`: see docs/developing/evolving.md.
+/// state in `static cart from(const previous&)`: see docs/developing/large-actors.md.
+///
+/// The earlier struct can have a `previous` of its own. `nodectl set-state` takes the struct that
+/// `nodectl actor` shows. Its route takes the struct in use, or that of the parameter
+/// `state_version`.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/machine/kind_outline.hpp>

@@ -40,6 +40,9 @@ struct pause_scope {
 
 /// Lets no further handler of these names begin, once `list_pauses` shows no unaware host. Their
 /// messages and timers wait, and a new request gets `overloaded`. An empty prefix covers a kind.
+///
+/// A pause also stops the names that are always on. Pausing and resuming take time in proportion to
+/// the names with waiting messages.
 struct pause_names {
   static constexpr structure_version since{5};
   using reply = bool; ///< false: this pause already exists, and keeps its age

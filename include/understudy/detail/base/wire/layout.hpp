@@ -5,6 +5,18 @@
 /// Records how a build stores its types, and checks a build against such a record.
 ///
 /// docs/reference/versions.md lists the changes that the check refuses.
+///
+/// A cluster records the layout at its bootstrap, and again once all nodes have the same new
+/// version or the same appended requests. Each change of the roster carries the record, which has
+/// at most 256 KiB. Until hosts record a new kind, its first `named_client` records the messages.
+///
+/// A switch is refused while two nodes have different layouts of the new version, including names
+/// and kinds. A node counts as equal if it has only just started, has a later version, or runs with
+/// `--accept-types`. Hosts on clients are not compared, and neither are hosts before `raise-kinds`.
+///
+/// The check calls `save` only in aggregates without pointers and optionals. An aggregate does not
+/// compile if it has a `std::optional` of a type with an unconstrained constructor template, so
+/// give it a constructor and a `serialize`.
 
 #include <understudy/core/errors.hpp>
 #include <understudy/core/machine_port.hpp>
