@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/developing/named-actors.md for requests, lists of kinds, timers and fan-outs.
+// The code of docs/developing/calling-others.md, and the timers and kind list of named-actors.md.
 
 #include <understudy/actors.hpp>
 

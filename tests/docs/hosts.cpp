@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of docs/developing/named-actors.md for other services and leases.
+// The code of docs/developing/calling-others.md for other services, and of its reference page.
 
 #include <understudy/named.hpp>
 #include <understudy/service.hpp>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSL-1.0
-// The code of "Give an actor a new struct" in docs/developing/evolving.md.
+// The code of "Give an actor a new struct" in docs/developing/large-actors.md.
 
 #include <understudy/actors.hpp>
 
