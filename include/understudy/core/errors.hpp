@@ -164,7 +164,7 @@ enum class errc : std::uint8_t {
   /// A client of 0.11.0 gets `reply_too_large`.
   reply_purged = 44,
   /// The handler committed its changes, and returned this error. See
-  /// `docs/developing/named-actors.md#decline-after-an-effect`.
+  /// `docs/developing/calling-others.md#decline-after-an-effect`.
   ///
   /// The handler ended with `named::decline`. A client of 0.11.0 gets `reply_too_large`.
   declined = 45,

@@ -41,6 +41,11 @@ struct host_options {
   ///
   /// At least 100 ms. While the lease has lapsed, no handler begins. The actors are killed if the
   /// cluster does not confirm it within 30 s.
+  ///
+  /// A pause of the whole process counts against neither those 30 s nor `handle_limit`. Names move
+  /// before the lease expires if their node refuses connections, unless that has already been a
+  /// false alarm since the node's start. With a lease of 2 s, an outage of 1.1 s can restart the
+  /// actors that are always on.
   interval lease = std::chrono::seconds{10};
   /// Time after which a running handler is killed, which counts as a failed attempt.
   interval handle_limit = std::chrono::seconds{30};
