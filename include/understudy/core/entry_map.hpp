@@ -44,8 +44,9 @@ public:
   using value_type = Items::value_type;
   using size_type = std::size_t;
 
-  static_assert(is_entry_key<key_type>, "the key of an entry_map or entry_set must be an integer, "
-                                        "an enum, a std::string, or a pair or tuple of those");
+  static_assert(is_entry_key<key_type>,
+                "the key of an entry_map or entry_set must be an integer, "
+                "an enum, a date, a std::string, or a pair or tuple of those");
 
   template <class Value> class cursor {
   public:

@@ -10,6 +10,7 @@
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/wire/archive.hpp>
 #include <understudy/detail/base/wire/containers.hpp>
+#include <understudy/detail/base/wire/date.hpp>
 #include <understudy/detail/base/wire/polymorphic.hpp>
 
 #include <cereal/types/array.hpp>
@@ -23,6 +24,7 @@
 #include <concepts>
 #include <cstddef>
 #include <exception>
+#include <expected>
 #include <span>
 #include <string>
 #include <string_view>
@@ -40,24 +42,24 @@ concept codable = std::is_empty_v<T>
                       && cereal::traits::is_input_serializable<T, input_archive>::value)
                   || detail::plain_struct<T>;
 
-/// Writes an `expected` as a flag, followed by the value or the failure.
-template <class T> void save(output_archive& archive, const expected<T>& result) {
+/// Writes an `expected` as a flag, followed by the value or the error.
+template <class T, class E> void save(output_archive& archive, const std::expected<T, E>& result) {
   save(archive, result.has_value());
-  if (result)
-    archive(*result);
-  else
+  if (!result)
     archive(result.error());
+  else if constexpr (!std::is_void_v<T>)
+    archive(*result);
 }
-template <class T> void load(input_archive& archive, expected<T>& result) {
+template <class T, class E> void load(input_archive& archive, std::expected<T, E>& result) {
   bool has_value = false;
   load(archive, has_value);
   if (has_value) {
-    result = expected<T>{std::in_place};
-    archive(*result);
+    result = std::expected<T, E>{std::in_place};
+    if constexpr (!std::is_void_v<T>)
+      archive(*result);
   } else {
-    failure why;
-    archive(why);
-    result = std::unexpected<failure>{std::move(why)};
+    result = std::expected<T, E>{std::unexpect};
+    archive(result.error());
   }
 }
 

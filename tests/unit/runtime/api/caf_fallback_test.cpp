@@ -5,6 +5,10 @@
 
 #include <doctest/doctest.h>
 
+#include <chrono>
+#include <expected>
+#include <flat_map>
+#include <flat_set>
 #include <functional>
 #include <optional>
 #include <string>
@@ -119,6 +123,14 @@ TEST_CASE("a type that only understudy can encode arrives complete, also as a fi
   understudy::cow_map<int, int> one;
   one.insert_or_assign(1, 2);
   CHECK(received(one).size() == 1);
+}
+
+TEST_CASE("flat containers, dates and any expected arrive complete") {
+  const auto day = std::chrono::year{2027} / 1 / 10;
+  CHECK(received(day) == day);
+  CHECK(received(std::flat_map<std::string, int>{{"a", 1}}).at("a") == 1);
+  CHECK(received(std::flat_set{day}).contains(day));
+  CHECK(received(std::expected<void, int>{std::unexpect, 3}).error() == 3);
 }
 
 TEST_CASE("processes with and without an added field read each other's messages") {

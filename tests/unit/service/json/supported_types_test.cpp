@@ -12,6 +12,9 @@
 #include "unit/service/json/support/cereal_forms.hpp"
 
 #include <chrono>
+#include <expected>
+#include <flat_map>
+#include <flat_set>
 #include <string>
 
 namespace supported_types_test {
@@ -44,10 +47,12 @@ struct rows {
   std::tuple<money, point, guest> structs{money{}, {}, {}};
   id<std::string> minimal = {};
   std::pair<vault, std::complex<float>> opaque = {};
+  std::flat_map<std::chrono::year_month_day, std::flat_set<int>> by_day = {};
+  std::expected<void, speed> verdict = {};
 
   template <class Archive> void serialize(Archive& archive) {
     archive(flag, integer, real, index, time, scoped, plain, coded, text, maybe, by_name, by_number,
-            arrays, either, result, structs, minimal, opaque);
+            arrays, either, result, structs, minimal, opaque, by_day, verdict);
   }
 };
 
@@ -77,7 +82,9 @@ TEST_CASE("each supported type passes a command, a snapshot, JSON and check_comp
               9,
               {money{10}, {11}, {{"bo"}, 12}},
               {"cy"},
-              {{}, {1, 0}}};
+              {{}, {1, 0}},
+              {{2027y / 1 / 10, {13}}},
+              std::unexpected{speed::slow}};
   sample.by_name.insert_or_assign("k", 7);
   const std::string json
       = R"({"flag":true,"integer":-2,"real":0.5,"index":"4","time":1.5,"scoped":"fast","plain":1,)"
@@ -85,7 +92,8 @@ TEST_CASE("each supported type passes a command, a snapshot, JSON and check_comp
         R"("arrays":{"cells":[[1,2],[3,4]],"turns":[false,true],"players":["a","b"]},)"
         R"("either":{"person":{"name":"ann"}},"result":{"value":9},)"
         R"("structs":[{"cents":10},{"x":11},{"room":12,"name":"bo"}],"minimal":"cy",)"
-        R"("opaque":["AA==","AACAPwAAAAA="]})";
+        R"("opaque":["AA==","AACAPwAAAAA="],"by_day":{"2027-01-10":[13]},)"
+        R"("verdict":{"error":"slow"}})";
   const auto all = us::web::detail::catalog::of(us::describe<shelf>());
   const auto command = all.value().find("rows").value().encode(json).value().data;
   CHECK(command == us::encode_command<shelf>(sample));

@@ -5,6 +5,7 @@
 /// Encodes the keys of an `entry_map`, so that their bytes have the order of the keys. Replicas can
 /// then search entries without knowing their types. Clusters store these bytes.
 
+#include <chrono>
 #include <concepts>
 #include <cstdint>
 #include <string>
@@ -23,10 +24,14 @@ inline constexpr bool is_entry_key = std::same_as<T, std::string>
 template <class T>
   requires std::is_enum_v<T>
 inline constexpr bool is_entry_key<T> = is_entry_key<std::underlying_type_t<T>>;
+template <> inline constexpr bool is_entry_key<std::chrono::year_month_day> = true;
 template <class... Ts>
 inline constexpr bool is_entry_key<std::tuple<Ts...>> = (is_entry_key<Ts> && ...);
 template <class A, class B>
 inline constexpr bool is_entry_key<std::pair<A, B>> = is_entry_key<std::tuple<A, B>>;
+
+/// The year, the month and the day of a date.
+using date_key = std::tuple<std::int16_t, std::uint8_t, std::uint8_t>;
 
 template <class T>
 inline constexpr std::uint64_t sign_bit = std::uint64_t{std::is_signed_v<T>} << (8 * sizeof(T) - 1);
@@ -43,6 +48,8 @@ template <class Key> void append_key(std::string& to, const Key& key) {
     for (const char one : key)
       to.append(1, one).append(one == 0 ? 1 : 0, '\1');
     to.append(2, '\0');
+  } else if constexpr (std::same_as<Key, std::chrono::year_month_day>) {
+    append_key(to, date_key{int{key.year()}, unsigned{key.month()}, unsigned{key.day()}});
   } else {
     std::apply([&](const auto&... parts) { (append_key(to, parts), ...); }, key);
   }
@@ -67,6 +74,11 @@ template <class Key> void read_key(std::string_view& from, Key& key) {
   } else if constexpr (std::same_as<Key, std::string>) {
     for (char one = take(); one != 0 || take() != 0; one = take())
       key += one;
+  } else if constexpr (std::same_as<Key, std::chrono::year_month_day>) {
+    date_key parts;
+    read_key(from, parts);
+    const auto [year, month, day] = parts;
+    key = {std::chrono::year{year}, std::chrono::month{month}, std::chrono::day{day}};
   } else {
     std::apply([&](auto&... parts) { (read_key(from, parts), ...); }, key);
   }

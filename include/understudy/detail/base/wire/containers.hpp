@@ -124,6 +124,34 @@ template <class Items> void load_map(input_archive& archive, Items& items) {
     archive.report_duplicate_key();
 }
 
+template <class T>
+concept adapts_containers
+    = requires { typename T::containers; } || requires { typename T::container_type; };
+
+/// Matches `std::flat_map` and `std::flat_set`, without the compile time of their headers.
+template <class T>
+concept flat_container
+    = adapts_containers<T> && has_ordered_keys<T> && reports_insertion<T> && is_standard_type<T>();
+
+/// Reads the items into a tree first, because inserting unsorted keys would take quadratic time.
+template <flat_container Items> void load_flat(input_archive& archive, Items& items) {
+  using key = Items::key_type;
+  items.clear();
+  if constexpr (requires { typename Items::mapped_type; }) {
+    std::map<key, typename Items::mapped_type, typename Items::key_compare> all(items.key_comp());
+    load_map(archive, all);
+    while (!all.empty()) {
+      const auto first = all.extract(all.begin());
+      items.emplace_hint(items.end(), std::move(first.key()), std::move(first.mapped()));
+    }
+  } else {
+    std::set<key, typename Items::key_compare> all(items.key_comp());
+    load_set(archive, all);
+    while (!all.empty())
+      items.emplace_hint(items.end(), std::move(all.extract(all.begin()).value()));
+  }
+}
+
 /// Returns the value by which a key is sorted. Integers and texts get the order of `std::map`.
 template <class Key> [[nodiscard]] auto rank_of(const Key& key) {
   if constexpr (std::is_integral_v<Key> || std::is_enum_v<Key>) {
@@ -289,6 +317,24 @@ void save(output_archive& archive, const std::unordered_map<K, V, H, E, A>& item
 template <class K, class V, class H, class E, class A>
 void load(input_archive& archive, std::unordered_map<K, V, H, E, A>& items) {
   detail::load_map(archive, items);
+}
+
+// -- flat maps and sets --------------------------------------------------------------------------
+
+/// Writes the bytes of a `std::map` or a `std::set`. The parameter `Flat` makes this function a
+/// closer match than cereal's function for all maps.
+template <template <class...> class Flat, class... Ts>
+  requires detail::flat_container<Flat<Ts...>>
+void save(output_archive& archive, const Flat<Ts...>& items) {
+  if constexpr (requires { typename Flat<Ts...>::mapped_type; })
+    detail::save_map(archive, items);
+  else
+    detail::save_items(archive, items);
+}
+template <template <class...> class Flat, class... Ts>
+  requires detail::flat_container<Flat<Ts...>>
+void load(input_archive& archive, Flat<Ts...>& items) {
+  detail::load_flat(archive, items);
 }
 
 } // namespace understudy::wire

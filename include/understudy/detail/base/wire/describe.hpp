@@ -17,6 +17,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <iterator>
 #include <memory>
 #include <optional>
@@ -109,6 +110,8 @@ private:
       set(form::text);
     } else if constexpr (Named && std::same_as<T, log_time>) {
       walk(interval{});
+    } else if constexpr (plain_date<T>) {
+      date(value);
     } else {
       compound(value);
     }
@@ -123,6 +126,16 @@ private:
       own.codes = codes_of<T>;
       name_values_of<T>();
     }
+  }
+
+  /// A date with an application's own `save` is described as any other type.
+  template <class Date> void date(const Date& value) {
+    constexpr date_fields fields{2001, 2, 3};
+    const Date sample = fields.date();
+    if (encoded(value_writer{&sample}) == encoded(value_writer{&fields}))
+      set(form::date);
+    else
+      compound(value);
   }
 
   template <class Enum> void name_values_of() {
@@ -182,8 +195,8 @@ private:
   }
 
   template <class T> void compound(const std::optional<T>&) { consists_of<T>(form::optional); }
-  template <class T> void compound(const expected<T>&) {
-    consists_of<T, failure>(form::result);
+  template <class T, class E> void compound(const std::expected<T, E>&) {
+    consists_of<expected_value<T>, E>(form::result);
     name_alternatives();
   }
   template <class... Ts> void compound(const std::variant<Ts...>&) {
@@ -295,10 +308,11 @@ private:
     if constexpr (requires { std::tuple_size<T>::value; })
       consists_of<Item>(form::array, std::size(value));
     else if constexpr (requires(const typename T::key_type& key) {
-                         requires std::same_as<typename T::key_type, std::string>;
+                         requires std::same_as<typename T::key_type, std::string>
+                                      || plain_date<typename T::key_type>;
                          value.at(key);
                        })
-      consists_of<Item>(form::dictionary);
+      dictionary<Item, typename T::key_type>();
     else if constexpr (
         !Named || requires { typename T::allocator_type; } || requires { typename T::key_type; })
       consists_of<Item>(form::list);
@@ -308,6 +322,14 @@ private:
       current().ignores_order = true;
       current().is_map = requires { typename T::mapped_type; };
     }
+  }
+
+  /// A date with an application's own bytes cannot be the name of a field in JSON.
+  template <class Item, class Key> void dictionary() {
+    consists_of<Item>(form::dictionary);
+    if constexpr (plain_date<Key>)
+      if (last_part().parts.front().form != form::date)
+        set(form::list);
   }
 
   /// A map that keeps the order of insertion has neither a comparison nor nodes.

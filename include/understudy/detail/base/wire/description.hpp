@@ -32,13 +32,14 @@ enum class form : std::uint8_t {
   real,
   id, ///< a `counter` or an `identifier`
   text,
+  date,       ///< has the bytes of `date_fields`
   optional,   ///< has one part
   result,     ///< an `expected`, with the parts `value` and `error`
   variant,    ///< has a part for each alternative
   tuple,      ///< has a part for each element
   array,      ///< has one part, which occurs `size` times
   list,       ///< has one part; in a map, that part is a tuple
-  dictionary, ///< a list of tuples, each with a unique text and a value
+  dictionary, ///< a list of tuples, each with a unique text or date, and a value
   record,     ///< has a part for each field
   recursive,  ///< stands for `enclosing`
 };
@@ -148,6 +149,8 @@ protected:
                                   std::size_t extent, bool needs_default);
   void excuse(std::span<const void* const> unstored);
 
+  [[nodiscard]] bytes encoded(value_writer value) const;
+
   /// Makes the type opaque unless `value` has the same bytes as `described`.
   void confirm(value_writer value, value_writer described);
 
@@ -173,7 +176,6 @@ private:
 
   /// Returns the names of the omitted fields. The aggregate begins `start` bytes into the record.
   std::vector<std::string> name_fields(const declared_fields& declared, std::size_t start);
-  [[nodiscard]] bytes encoded(value_writer value) const;
 
   const naming names_;
   std::shared_ptr<description> root_;

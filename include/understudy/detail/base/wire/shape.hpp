@@ -7,6 +7,7 @@
 /// A node records the layout of any state machine this way. wire/describe.hpp cannot do that,
 /// because it passes another archive to each `serialize`, and not every program compiles with it.
 
+#include <understudy/core/errors.hpp>
 #include <understudy/detail/base/wire/data_bytes.hpp>
 #include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/not_stored.hpp>
@@ -16,6 +17,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <span>
 #include <string>
@@ -209,9 +211,12 @@ template <class T>
 concept known_container = (has_allocator<T> || has_ordered_keys<T>) && !is_application_type<T>();
 
 /// Only a container with unique keys reports whether it has inserted a value.
+template <class T>
+concept reports_insertion
+    = requires(T& all, typename T::value_type (&make)()) { all.insert(make()).second; };
+
 template <class T> consteval shape with_keys(shape of) {
-  of.has_unique_keys
-      = requires(T& all, typename T::value_type (&make)()) { all.insert(make()).second; };
+  of.has_unique_keys = reports_insertion<T>;
   return of;
 }
 
@@ -232,6 +237,21 @@ template <class T> consteval shape general_shape() {
     return with_keys<T>(shape_with<typename T::value_type>(shape_sort::list));
 }
 
+/// The value of an `expected` in a layout and in JSON.
+template <class T> using expected_value = std::conditional_t<std::is_void_v<T>, std::monostate, T>;
+
+/// Clusters have recorded an `expected` with a value and a `failure` as a record. Any other is a
+/// choice, whose `count` tells it from a variant.
+template <class T, class E> consteval shape expected_shape() {
+  if constexpr (std::is_same_v<E, failure> && !std::is_void_v<T>) {
+    return record_shape<expected<T>>();
+  } else {
+    auto made = shape_with<expected_value<T>, E>(shape_sort::choice);
+    made.count = 1;
+    return made;
+  }
+}
+
 template <class T> inline constexpr shape wrapper_shape{shape_sort::wrapper, unfold_value<T>};
 
 template <class T> inline constexpr shape shape_of = general_shape<T>();
@@ -239,6 +259,8 @@ template <class T>
 inline constexpr shape shape_of<std::optional<T>> = shape_with<T>(shape_sort::optional);
 template <class... Ts>
 inline constexpr shape shape_of<std::variant<Ts...>> = shape_with<Ts...>(shape_sort::choice);
+template <class T, class E>
+inline constexpr shape shape_of<std::expected<T, E>> = expected_shape<T, E>();
 template <class T, std::size_t Count>
   requires(Count > 0)
 inline constexpr shape shape_of<std::array<T, Count>>{shape_sort::array,

@@ -36,6 +36,11 @@
 
 #ifndef CAF_VERSION_MAJOR // CAF 0.17
 
+/// CAF cannot iterate a `std::flat_map`, whose items are temporaries. It therefore travels encoded.
+template <understudy::wire::detail::flat_container T>
+  requires requires { typename T::mapped_type; }
+class caf::detail::is_iterable<T> : public std::false_type {};
+
 /// Contains the declarations that UNDERSTUDY_MESSAGES_OF makes. The namespace is separate, so that
 /// its names cannot hide those of listed types.
 namespace understudy_messages {
@@ -64,7 +69,9 @@ template <bool Plain, class T>
 inline constexpr bool can_encode = wire::codable<T> && (Plain || !wire::detail::plain_struct<T>);
 template <bool P, class... Ts> inline constexpr bool can_encode_all = (can_encode<P, Ts> && ...);
 template <bool P> inline constexpr bool can_encode<P, void> = false;
-template <bool P, class T> inline constexpr bool can_encode<P, expected<T>> = can_encode<P, T>;
+template <bool P, class T, class E>
+inline constexpr bool can_encode<P, std::expected<T, E>>
+    = (std::is_void_v<T> || can_encode<P, T>) && can_encode<P, E>;
 template <bool P, class T> inline constexpr bool can_encode<P, std::optional<T>> = can_encode<P, T>;
 template <bool P, class T> inline constexpr bool can_encode<P, std::vector<T>> = can_encode<P, T>;
 template <bool P, class T, std::size_t N>

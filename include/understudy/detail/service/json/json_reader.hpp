@@ -8,6 +8,7 @@
 #include <understudy/detail/base/core/text/nearest_name.hpp>
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/conversion.hpp>
+#include <understudy/detail/service/json/dates.hpp>
 #include <understudy/detail/service/json/initial_values.hpp>
 #include <understudy/detail/service/json/item_order.hpp>
 #include <understudy/detail/service/json/json_tree.hpp>
@@ -100,6 +101,8 @@ private:
     case form::text:
       require(given, given.is == kind::string, "a string");
       return string(given.text);
+    case form::date:
+      return date(given);
     case form::optional:
       write(given.is == kind::null);
       if (given.is != kind::null)
@@ -154,6 +157,12 @@ private:
 
   void string(const std::string& text) { is_coded_ ? write(decoded(text)) : write(text); }
 
+  void date(const json_tree& given) {
+    const auto found = parse_date(given.text);
+    require(given, found.has_value(), R"(a date that exists, in the form "2027-01-10")");
+    write(*found);
+  }
+
   void alternative(const description& type, const json_tree& given) {
     require(given, given.is == kind::object && given.items.size() == 1, "an object with one field");
     const auto chosen = part_for(type, given.items.front());
@@ -185,7 +194,10 @@ private:
     to_.write_size(given.items.size());
     for (const auto i : order_of_items(type, given, is_coded_)) {
       const auto& item = given.items[i];
-      string(item.name);
+      if (const auto& key = type.parts.front().parts.front(); key.form == form::date)
+        value_at(step_to(item), key, {.is = kind::string, .text = item.name});
+      else
+        string(item.name);
       value_at(step_to(item), type.parts.front().parts.back(), item);
     }
   }

@@ -6,6 +6,7 @@
 
 #include <understudy/detail/service/http/json_bytes.hpp>
 #include <understudy/detail/service/json/conversion.hpp>
+#include <understudy/detail/service/json/dates.hpp>
 #include <understudy/detail/service/json/hidden_fields.hpp>
 #include <understudy/detail/service/json/json_tree.hpp>
 #include <understudy/detail/service/json/numbers.hpp>
@@ -76,6 +77,8 @@ private:
     }
     case form::text:
       return string(read<bytes>(from).text());
+    case form::date:
+      return add_json_string(text, date_text(read<date_fields>(from)));
     case form::optional:
       if (read<bool>(from))
         return add("null");
@@ -91,7 +94,7 @@ private:
     case form::list:
       return items(type, from.read_size(), from);
     case form::dictionary:
-      return dictionary(type.parts.front().parts.back(), from);
+      return dictionary(type.parts.front(), from);
     case form::record:
       return record(type, from);
     case form::opaque:
@@ -172,12 +175,15 @@ private:
     close(']');
   }
 
-  void dictionary(const description& mapped, wire::input_archive& from) {
+  void dictionary(const description& item, wire::input_archive& from) {
     add("{");
     for (auto count = from.read_size(); count > 0; --count) {
-      string(read<bytes>(from).text());
+      if (const auto& key = item.parts.front(); key.form == form::date)
+        content(key, from);
+      else
+        string(read<bytes>(from).text());
       add(":");
-      value(mapped, from);
+      value(item.parts.back(), from);
       add(",");
     }
     close('}');

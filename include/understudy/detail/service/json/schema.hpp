@@ -35,6 +35,8 @@ namespace understudy::web::detail {
     return "id";
   case form::text:
     return "string";
+  case form::date:
+    return "date";
   case form::optional:
     return wraps_value(type) ? '[' + parts + "]?" : parts + '?';
   case form::tuple:
@@ -44,7 +46,8 @@ namespace understudy::web::detail {
   case form::list:
     return '[' + parts + ", ...]";
   case form::dictionary:
-    return "{KEY: " + type_text(type.parts.front().parts.back()) + ", ...}";
+    return (type.parts.front().parts.front().form == form::date ? "{DATE: " : "{KEY: ")
+           + type_text(type.parts.front().parts.back()) + ", ...}";
   case form::result:
   case form::variant:
   case form::record:
@@ -95,6 +98,8 @@ private:
     case form::id:
     case form::text:
       return openapi::schema_of("string");
+    case form::date:
+      return {{"type", "string"}, {"format", "date"}};
     case form::optional: {
       auto made = wraps_value(type) ? array_of(type) : schema_of(type.parts.front());
       made["nullable"] = true;

@@ -58,10 +58,14 @@ private:
       return "f" + bits;
     case form::text:
       return "string";
+    case form::date:
+      return "date";
     case form::optional:
       return "optional<" + parts_of(type) + ">";
     case form::result:
-      return "expected<" + text_of(type.parts.front()) + ">";
+      if (const auto* error = type.parts.back().type; error && *error == typeid(failure))
+        return "expected<" + text_of(type.parts.front()) + ">";
+      return "expected<" + parts_of(type) + ">";
     case form::variant:
       return "variant<" + parts_of(type) + ">";
     case form::record:

@@ -41,6 +41,8 @@ inline constexpr std::size_t declared_name_bytes = [] {
 
 /// Returns the name of a type as written in its source. All compilers that share the Itanium ABI
 /// return the same text. A name that is too long ends in its digest.
+///
+/// Clusters store such names, so `std::expected` appears under its former name `tl::expected`.
 [[nodiscard]] UNDERSTUDY_SEAM std::string readable_name(const std::type_info& type);
 
 } // namespace detail

@@ -22,6 +22,9 @@ UNDERSTUDY_SEAM std::string readable_name(const std::type_info& type) {
   const std::unique_ptr<char, void (*)(void*)> text{
       abi::__cxa_demangle(type.name(), nullptr, nullptr, &problem), std::free};
   std::string name{text ? text.get() : type.name()};
+  for (std::size_t at = 0; (at = name.find("std::expected<", at)) != std::string::npos; ++at)
+    if (at == 0 || name[at - 1] == '<' || name[at - 1] == ' ')
+      name.replace(at, 3, "tl");
   if (name.size() <= service_name_bytes_max)
     return name;
   std::array<char, 17> digits{'#'};
