@@ -6,6 +6,7 @@
 
 #include <support/scratch.hpp>
 
+#include <cstdlib>
 #include <fstream>
 #include <initializer_list>
 #include <iostream>
@@ -407,6 +408,38 @@ TEST_CASE("an application's list has commas, and quotes in a file keep an item w
   std::ofstream{path} << "town = ['Rome', 'Paris, Texas']\n";
   CHECK_FALSE(read({"--config", path.c_str()}, own).over);
   CHECK(towns == std::vector<std::string>{"Rome", "Paris, Texas"});
+}
+
+TEST_CASE("the environment variables of CAF 1.x change no option") {
+  struct variable {
+    const char* name;
+    variable(const char* own, const char* value) : name{own} { ::setenv(name, value, 1); }
+    ~variable() { ::unsetenv(name); }
+  };
+  const variable all[]{{"UNDERSTUDY_NAME", "other"},
+                       {"UNDERSTUDY_DIRECTORY", "other"},
+                       {"CONFIG_FILE", "no-such-file.yaml"},
+                       {"CAF_SCHEDULER_MAX_THREADS", "many"}};
+
+  const auto got = read({"--found", "--in-memory"});
+  CHECK(got.text == "");
+  CHECK(got.options.node.name == "host");
+  CHECK(got.options.node.directory.empty());
+
+  const auto dump = read({"--found", "--in-memory", "--dump-config"});
+  CHECK(dump.text.contains("max-threads"));
+  CHECK_FALSE(dump.text.contains("other"));
+  CHECK(read({"--long-help"}).text.contains("max-threads"));
+}
+
+TEST_CASE("CAF's own parser reads no environment variable for our options") {
+  ::setenv("UNDERSTUDY_NAME", "other", 1);
+  networked_config config;
+  add_service_options(config);
+  std::istringstream no_file;
+  CHECK_FALSE(config.parse(std::vector<std::string>{}, no_file));
+  ::unsetenv("UNDERSTUDY_NAME");
+  CHECK(caf::get_or(config, "understudy.name", "none") == "none");
 }
 
 } // namespace command_line_test

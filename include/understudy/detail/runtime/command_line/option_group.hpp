@@ -9,8 +9,9 @@
 #include <understudy/detail/runtime/options/option_table.hpp>
 
 #include <array>
-#include <cstdlib>
 #include <filesystem>
+#include <iostream>
+#include <sstream>
 
 namespace understudy::detail {
 
@@ -50,7 +51,9 @@ inline void declare_options(const option_table& table, caf::actor_system_config&
   for (auto& all = declared_in(config); const auto& row : table.rows)
     if (row.is_ours() && !all.qualified_name_lookup(row.key)) {
       const auto* type = types.at(static_cast<std::size_t>(row.kind));
-      all.add({"understudy", row.key.substr(row.key.find('.') + 1), row.help, type});
+      const auto name = row.key.substr(row.key.find('.') + 1);
+      // The commas stand for no short name and no environment variable.
+      all.add({"understudy", UNDERSTUDY_CAF_1 ? name + ",," : name, row.help, type});
       if (!UNDERSTUDY_CAF_1) // its --help shows only options with a `?`
         all.add({"?understudy", row.key, row.help, type});
     }
@@ -133,12 +136,25 @@ settings_in(const caf::actor_system_config& config) {
   return all;
 }
 
+/// Prints CAF's text for `--long-help` or `--dump-config`. The `parse` of CAF 1.x would first read
+/// an environment variable for each option.
+inline void print_caf_text(caf::actor_system_config& config) {
+#if UNDERSTUDY_CAF_1
+  if (caf::get_or(config, "long-help", false))
+    std::cout << declared_in(config).help_text(false) << '\n';
+  else
+    config.print_content();
+  std::cout.flush();
+#else
+  std::istringstream no_file;
+  static_cast<void>(config.parse(texts{}, no_file));
+#endif
+}
+
 /// Returns the file that CAF reads without `--config-file`; empty if there is none.
 [[nodiscard]] inline std::string
 usual_file_of([[maybe_unused]] const caf::actor_system_config& config) {
 #if UNDERSTUDY_CAF_1
-  if (const char* named = std::getenv("CONFIG_FILE"))
-    return named;
   const std::string path = "caf-application.conf";
 #else
   const auto& path = config.config_file_path;

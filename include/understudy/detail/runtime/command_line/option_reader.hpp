@@ -68,7 +68,6 @@ public:
     const auto preset = settings_in(config);
     for (const auto& [path, is_for_caf] : files_)
       read_file(path, is_for_caf, true);
-    run_caf(); // CAF 1.x reads the environment
     read_group(config, preset);
     for (const auto& one : for_caf_)
       pass_to_caf(one);
@@ -78,7 +77,7 @@ public:
       return {};
     if (apply(); !errors.empty())
       return one_failure(errors);
-    run_caf();
+    print_caf_text(config);
     return fail(errc::stopped, "the program has only printed a text");
   }
 
@@ -147,11 +146,6 @@ private:
       for (const auto& value : found->second.values.value_or(texts{}))
         std::cout << value << '\n' << std::flush;
     return fail(errc::stopped, "the program has only printed a text");
-  }
-
-  void run_caf() {
-    if (std::istringstream no_file; config_->parse(texts{}, no_file) != caf::error{})
-      refuse({}, "an environment variable has an invalid value for its option of CAF");
   }
 
   /// Tries the syntax of CAF's files, and then that of its command line.
