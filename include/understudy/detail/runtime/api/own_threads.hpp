@@ -13,21 +13,40 @@
 #include <functional>
 #include <memory>
 #include <system_error>
+#include <type_traits>
 #include <utility>
 
 namespace understudy::detail {
 
-/// Starts `body()` or `body(self)` as an actor. It is passed as an argument, because CAF 0.17
-/// starts a function without arguments through a null pointer, at which a checked libstdc++ aborts.
+/// Runs a function. CAF's own actor for a function has no name of ours in CAF's metrics, and CAF
+/// 0.17 starts it through a null pointer, at which a checked libstdc++ aborts.
+class task_actor final : public caf::event_based_actor {
+public:
+  using body = std::function<caf::behavior(caf::event_based_actor*)>;
+
+  task_actor(caf::actor_config& config, body what)
+      : caf::event_based_actor{config}, body_{std::move(what)} {}
+
+  [[nodiscard]] const char* name() const override { return "understudy.task"; }
+
+  caf::behavior make_behavior() override { return std::exchange(body_, nullptr)(this); }
+
+private:
+  body body_;
+};
+
+/// Starts `body()` or `body(self)` as an actor.
 template <caf::spawn_options Options = caf::no_spawn_options, class Body>
 void spawn_body(caf::actor_system& system, Body body) {
-  const auto run = []([[maybe_unused]] caf::event_based_actor* self, Body own) {
+  auto run = [own = std::move(body)]([[maybe_unused]] caf::event_based_actor* self) mutable {
     if constexpr (std::invocable<Body&>)
-      return own();
+      return own(), caf::behavior{};
+    else if constexpr (std::is_void_v<decltype(own(self))>)
+      return own(self), caf::behavior{};
     else
-      return own(self);
+      return caf::behavior{own(self)};
   };
-  system.spawn<Options>(run, std::move(body));
+  system.spawn<task_actor, Options>(task_actor::body{std::move(run)});
 }
 
 /// Returns false if no thread can start. `task` is then unchanged.

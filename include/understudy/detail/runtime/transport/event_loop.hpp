@@ -190,6 +190,8 @@ public:
   loop_broker(caf::actor_config& config, body what)
       : caf::io::broker{config}, body_{std::move(what)} {}
 
+  [[nodiscard]] const char* name() const override { return "understudy.exchange"; }
+
 #if !UNDERSTUDY_CAF_1 // its brokers know only CAF's own loop
   // NOLINTBEGIN(bugprone-parent-virtual-call): the broker's versions would use that loop
   void enqueue(caf::mailbox_element_ptr what, actor_runner*) override {
