@@ -7,7 +7,7 @@ namespace test_support {
 
 /// True if `UNDERSTUDY_MESSAGES_OF` has made `T` a message.
 #if UNDERSTUDY_CAF_1
-template <class T> constexpr bool is_listed_message = caf::allowed_unsafe_message_type<T>::value;
+template <class T> constexpr bool is_listed_message = requires { caf::type_id<T>::value; };
 #else
 template <class T>
 constexpr bool is_listed_message

@@ -17,10 +17,7 @@
 #include <understudy/detail/base/core/tools/seam.hpp>
 
 #include <cstdint>
-
-#if UNDERSTUDY_CAF_1
-CAF_ERROR_CODE_ENUM(understudy::errc)
-#endif
+#include <string>
 
 namespace understudy {
 
@@ -29,9 +26,11 @@ namespace detail {
 inline constexpr caf::atom_value error_category = caf::atom("understudy");
 } // namespace detail
 
-/// Lets an `errc` convert to a `caf::error`. CAF finds this by argument-dependent lookup.
+/// Lets an `errc` convert to a `caf::error`. CAF finds this by argument-dependent lookup. CAF 0.17
+/// prints only the number of a code, so the context has its name.
 inline caf::error make_error(errc code) {
-  return {static_cast<std::uint8_t>(code), detail::error_category};
+  return {static_cast<std::uint8_t>(code), detail::error_category,
+          caf::make_message(std::string{to_string(code)})};
 }
 #endif
 

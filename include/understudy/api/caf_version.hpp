@@ -17,7 +17,6 @@
 #include <concepts>
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <type_traits>
 #include <utility>
 
@@ -28,65 +27,9 @@
 #define UNDERSTUDY_CAF_1 0
 #endif
 
-// -- declaring message types ----------------------------------------------------------------------
-
-// Declares up to 64 of the library's own message types. On CAF 1.x their ids begin at `first_id`.
-// Applications use UNDERSTUDY_MESSAGES_OF, from machine_type_ids.hpp.
-#if UNDERSTUDY_CAF_1
-#define UNDERSTUDY_MESSAGES_FROM(name, first_id, ...)                                              \
-  CAF_BEGIN_TYPE_ID_BLOCK(name, first_id)                                                          \
-  UNDERSTUDY_FOR_EACH(UNDERSTUDY_ADD_MESSAGE, name, __VA_ARGS__)                                   \
-  CAF_END_TYPE_ID_BLOCK(name)                                                                      \
-  namespace understudy::detail {                                                                   \
-  inline const bool name##_messages_known                                                          \
-      = (caf::init_global_meta_objects<caf::id_block::name>(), true);                              \
-  }
-#define UNDERSTUDY_ADD_MESSAGE(name, type)                                                         \
-  CAF_ADD_TYPE_ID(name, (type))                                                                    \
-  namespace caf {                                                                                  \
-  template <> struct allowed_unsafe_message_type<type> : std::true_type {};                        \
-  }
-#else
-#define UNDERSTUDY_MESSAGES_FROM(name, first_id, ...)                                              \
-  namespace understudy_messages {                                                                  \
-  template <class T>                                                                               \
-    requires is_one_of<T UNDERSTUDY_FOR_EACH(UNDERSTUDY_ADD_MESSAGE, name, __VA_ARGS__)>           \
-  std::true_type listed(type_tag<T>);                                                              \
-  }
-#define UNDERSTUDY_ADD_MESSAGE(name, type) , type
-#endif
-
-// Expands to macro(fixed, x) for each x. A macro cannot expand itself. So a pair of parentheses
-// defers the rest of the list, and the result is scanned 3^4 times.
-#define UNDERSTUDY_FOR_EACH(macro, fixed, ...)                                                     \
-  __VA_OPT__(UNDERSTUDY_SCAN(UNDERSTUDY_FOR_EACH_STEP(macro, fixed, __VA_ARGS__)))
-#define UNDERSTUDY_FOR_EACH_STEP(macro, fixed, first, ...)                                         \
-  macro(fixed, first)                                                                              \
-      __VA_OPT__(UNDERSTUDY_FOR_EACH_AGAIN UNDERSTUDY_PUT_OFF(macro, fixed, __VA_ARGS__))
-#define UNDERSTUDY_FOR_EACH_AGAIN() UNDERSTUDY_FOR_EACH_STEP
-#define UNDERSTUDY_PUT_OFF ()
-#define UNDERSTUDY_SCAN(...) UNDERSTUDY_SCAN3(UNDERSTUDY_SCAN3(UNDERSTUDY_SCAN3(__VA_ARGS__)))
-#define UNDERSTUDY_SCAN3(...) UNDERSTUDY_SCAN2(UNDERSTUDY_SCAN2(UNDERSTUDY_SCAN2(__VA_ARGS__)))
-#define UNDERSTUDY_SCAN2(...) UNDERSTUDY_SCAN1(UNDERSTUDY_SCAN1(UNDERSTUDY_SCAN1(__VA_ARGS__)))
-#define UNDERSTUDY_SCAN1(...) UNDERSTUDY_SCAN0(UNDERSTUDY_SCAN0(UNDERSTUDY_SCAN0(__VA_ARGS__)))
-#define UNDERSTUDY_SCAN0(...) __VA_ARGS__
-
 namespace understudy {
 
 namespace detail {
-
-constexpr std::uint32_t hash_of(std::string_view name) {
-  std::uint32_t mixed = 2166136261u;
-  for (const char c : name)
-    mixed = (mixed ^ static_cast<unsigned char>(c)) * 16777619u;
-  return mixed >> 16;
-}
-
-/// Returns the first type id of the block `name` on CAF 1.x. The 512 possible positions lie above
-/// the ids that an application assigns by hand, and above understudy's own ids.
-constexpr std::uint16_t first_message_id(std::string_view name) {
-  return static_cast<std::uint16_t>(20'000 + hash_of(name) % 512 * 64);
-}
 
 #if UNDERSTUDY_CAF_1
 template <class Out, class... In> struct signature {
@@ -183,6 +126,26 @@ template <class Self, class Handle, class Timeout, class... Ts>
   return self->mail(std::forward<Ts>(what)...).request(to, limit);
 #else
   return self->request(to, limit, std::forward<Ts>(what)...);
+#endif
+}
+
+/// Sends a one-way message from the actor `self`, on either version of CAF.
+template <class Self, class Handle, class... Ts>
+void send_from(const Self& self, const Handle& to, Ts&&... what) {
+#if UNDERSTUDY_CAF_1
+  self->mail(std::forward<Ts>(what)...).send(to);
+#else
+  self->send(to, std::forward<Ts>(what)...);
+#endif
+}
+
+/// Sends the actor `self` a message after `delay`, on either version of CAF.
+template <class Self, class... Ts>
+void send_to_self(const Self& self, interval delay, Ts&&... what) {
+#if UNDERSTUDY_CAF_1
+  self->mail(std::forward<Ts>(what)...).delay(delay).send(self);
+#else
+  self->delayed_send(self, delay, std::forward<Ts>(what)...);
 #endif
 }
 

@@ -11,8 +11,7 @@
 ///
 /// `name` is a unique identifier. Each further argument is a state machine, a structure, a kind of
 /// named actors, a `kind_list`, or a single type. A combined machine stands for its members too.
-/// Types that already have an id keep it. So lines that share a type must have the same order in
-/// all files. Put the line in the global namespace.
+/// Types that already have an id keep it. Put the line in the global namespace.
 ///
 /// The line precedes the uses of a state machine or a kind. So it also explains a mistake in one,
 /// before the compiler lists the consequences.
@@ -31,22 +30,6 @@ namespace understudy {
 template <state_machine M> struct change_batch;
 
 namespace detail {
-
-template <class... Ts> struct message_list : type_list<Ts...> {
-  template <class... Us> constexpr message_list<Ts..., Us...> operator+(message_list<Us...>) const {
-    return {};
-  }
-};
-
-/// Joins lists in groups, because clang limits a fold expression to 256 operands.
-template <class... Lists> constexpr auto joined_messages(Lists... all) {
-  if constexpr (sizeof...(Lists) <= 256)
-    return (message_list<>{} + ... + all);
-  else
-    return [](auto a, auto b, auto c, auto d, auto e, auto f, auto g, auto h, auto... rest) {
-      return joined_messages(a + b + c + d + e + f + g + h, rest...);
-    }(all...);
-}
 
 /// A message of a named actor may have no reply.
 template <class Owner, class R> constexpr auto reply_list() {
@@ -112,20 +95,6 @@ template <class T> constexpr auto messages_of() {
   }
 }
 
-/// Returns true if `T` has an id so far. Each `Place` in a program asks the compiler again.
-template <class Place, class T>
-constexpr auto has_type_id(int) -> decltype(sizeof(caf::type_id<T>), true) {
-  return true;
-}
-template <class Place, class T> constexpr bool has_type_id(long) {
-  return std::is_arithmetic_v<T>;
-}
-
-template <class Place, class... Ts> constexpr auto without_ids(message_list<Ts...>) {
-  return joined_messages(
-      std::conditional_t<has_type_id<Place, Ts>(0), message_list<>, message_list<Ts>>{}...);
-}
-
 template <class Place, class... Arguments>
 using new_messages = decltype(without_ids<Place>((messages_of<Arguments>() + ...)));
 
@@ -173,25 +142,11 @@ template <class Kind> inline constexpr bool is_known_kind = true;
   static_assert(::understudy::detail::are_valid_arguments<__VA_ARGS__>);                           \
   struct name##_place;                                                                             \
   using name##_types = ::understudy::detail::new_messages<name##_place, __VA_ARGS__>;              \
-  template <class T>                                                                               \
-    requires(::understudy::is_listed<T, name##_types>)                                             \
-  struct caf::type_id<T>                                                                           \
-      : ::understudy::detail::registered_id<T, ::understudy::detail::first_message_id(#name)       \
-                                                   + ::understudy::index_in<T, name##_types>> {};  \
-  template <class T>                                                                               \
-    requires(::understudy::is_listed<T, name##_types>)                                             \
-  struct caf::type_name<T> : ::understudy::detail::registered_name<T> {};                          \
-  template <class T>                                                                               \
-    requires(::understudy::is_listed<T, name##_types>)                                             \
-  struct caf::allowed_unsafe_message_type<T> : std::true_type {};
+  UNDERSTUDY_MESSAGES_IF(::understudy::is_listed<T, name##_types>)
 #else
 #define UNDERSTUDY_MESSAGES_OF(name, ...)                                                          \
   static_assert(::understudy::detail::are_valid_arguments<__VA_ARGS__>);                           \
-  namespace understudy_messages {                                                                  \
-  template <class T>                                                                               \
-    requires(::understudy::is_listed<T, ::understudy::detail::unpacked<__VA_ARGS__>>)              \
-  std::true_type listed(type_tag<T>);                                                              \
-  }
+  UNDERSTUDY_MESSAGES_IF(::understudy::is_listed<T, ::understudy::detail::unpacked<__VA_ARGS__>>)
 
 namespace understudy_messages {
 

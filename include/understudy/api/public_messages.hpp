@@ -10,9 +10,13 @@
 #include <understudy/core/node_event.hpp>
 #include <understudy/detail/runtime/api/caf_type_ids.hpp>
 #include <understudy/detail/runtime/api/call_slot.hpp>
+#include <understudy/status/events.hpp>
 
 #include <cstdint>
 #include <functional>
+#include <sstream>
+#include <string>
+#include <utility>
 
 namespace understudy {
 
@@ -42,16 +46,64 @@ struct member_request {
   reply_deliverer deliver = nullptr;
 };
 
-/// The library's type ids lie above those that an application assigns by hand, and below
-/// `first_message_id`.
-inline constexpr std::uint16_t public_message_ids = 19'000;
-
 } // namespace detail
+
+/// Returns the text of `operator<<`. CAF prints an event with it.
+[[nodiscard]] inline std::string to_string(const node_event& event) {
+  std::ostringstream text;
+  text << event;
+  return std::move(text).str();
+}
 
 } // namespace understudy
 
-UNDERSTUDY_MESSAGES_FROM(understudy_public, ::understudy::detail::public_message_ids,
-                         understudy::errc, understudy::node_event, understudy::subscribe,
-                         understudy::read_options, understudy::call_from_outside,
-                         understudy::actor_task, understudy::node_leaves,
-                         understudy::detail::member_request)
+UNDERSTUDY_LIBRARY_MESSAGES(understudy::node_event, understudy::subscribe, understudy::read_options,
+                            understudy::call_from_outside, understudy::actor_task,
+                            understudy::node_leaves, understudy::detail::member_request)
+
+#if UNDERSTUDY_CAF_1
+
+CAF_ERROR_CODE_ENUM(understudy::errc)
+
+/// This id is a constant, because errors travel between processes.
+template <> struct caf::type_id<understudy::errc> {
+  static constexpr type_id_t value = 19'000;
+};
+
+template <>
+struct caf::type_name<understudy::errc> : understudy::detail::local_type_name<understudy::errc> {};
+
+/// Represents a code by its name in texts, and by its number in binary formats.
+template <>
+struct caf::inspector_access<understudy::errc> : inspector_access_base<understudy::errc> {
+  template <class Inspector> static bool apply(Inspector& f, understudy::errc& code) {
+    if (!f.has_human_readable_format())
+      return f.apply([&] { return std::to_underlying(code); },
+                     [&](std::uint8_t number) { code = understudy::errc{number}; });
+    const auto read = [&](const std::string& text) {
+      for (const auto& [known, name] : understudy::detail::errc_names)
+        if (name == text) {
+          code = known;
+          return true;
+        }
+      return false;
+    };
+    return f.apply([&] { return std::string{to_string(code)}; }, read);
+  }
+};
+
+namespace understudy::detail {
+
+inline const bool is_errc_registered = []() noexcept {
+  const auto meta = local_meta_object<errc>();
+  caf::detail::set_global_meta_objects(caf::type_id_v<errc>, {&meta, 1});
+  return true;
+}();
+
+} // namespace understudy::detail
+
+#else
+
+UNDERSTUDY_LIBRARY_MESSAGES(understudy::errc)
+
+#endif

@@ -85,7 +85,7 @@ template <class Payload = std::string, class Key = std::string> class held_job :
   }
 
 public:
-  using message_id = library_message<18, Payload, Key>;
+  using message_tag = library_message;
 
   held_job() = default;
   held_job(claimed_job claimed, std::shared_ptr<detail::job_news> news, held_lock lease)
@@ -162,7 +162,7 @@ private:
 
 /// The reply to a `batch_request`. It has at least one job, and each job ends by itself.
 template <class Payload = std::string, class Key = std::string> struct job_batch {
-  using message_id = library_message<19, Payload, Key>;
+  using message_tag = library_message;
   std::vector<held_job<Payload, Key>> jobs = {};
 };
 

@@ -202,5 +202,4 @@ private:
 
 } // namespace understudy::structures
 
-UNDERSTUDY_MESSAGES_FROM(understudy_locks, ::understudy::detail::public_message_ids + 50,
-                         understudy::structures::held_lock, understudy::structures::lock_lost)
+UNDERSTUDY_LIBRARY_MESSAGES(understudy::structures::held_lock, understudy::structures::lock_lost)

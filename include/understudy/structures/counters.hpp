@@ -126,7 +126,7 @@ public:
   /// beyond `list_all_bytes_max` fails with `rejected`.
   struct list_all {
     using reply = page;
-    using message_id = library_message<30, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{1}; ///< it needs a newer build, but no switch
     key_range<Key> keys = {};
 

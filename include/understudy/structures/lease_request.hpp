@@ -46,7 +46,7 @@ template <class Key = std::string> struct job_request {
 
 /// Asks for a `held_job`.
 template <class Key = std::string> struct work_request {
-  using message_id = library_message<16, Key>;
+  using message_tag = library_message;
   std::vector<Key> keys = {}; ///< the queues, with the highest priority first
   interval limit
       = std::chrono::minutes{30};  ///< time for the job, up to which its claim is extended
@@ -58,7 +58,7 @@ template <class Key = std::string> struct work_request {
 
 /// Asks for the ready jobs, up to `count`. It waits only for the first job.
 template <class Key = std::string> struct batch_request {
-  using message_id = library_message<17, Key>;
+  using message_tag = library_message;
   work_request<Key> each = {};
   std::uint32_t count = 10;
 

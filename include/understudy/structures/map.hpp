@@ -155,7 +155,7 @@ public:
   /// beyond `list_all_bytes_max` fails with `rejected`.
   struct list_all {
     using reply = page;
-    using message_id = library_message<29, Key, Value>;
+    using message_tag = library_message;
     static constexpr structure_version since{1}; ///< it needs a newer build, but no switch
     key_range<Key> keys = {};
     bool keys_only = false; ///< each entry has a default value in place of its own

@@ -73,7 +73,7 @@ struct queue_usage {
 };
 
 struct enqueued {
-  using message_id = library_message<0>;
+  using message_tag = library_message;
   job_id id = {};      ///< of the new job, or of the earlier job with the same unique id
   bool is_new = false; ///< false: the unique id is taken, and nothing has changed
   granted next = {};   ///< the worker for which the job is reserved
@@ -84,7 +84,7 @@ struct enqueued {
 
 /// The reply to a command for several jobs.
 struct jobs_changed {
-  using message_id = library_message<1>;
+  using message_tag = library_message;
   std::uint64_t count = 0;
   job_id cursor = {}; ///< unless it is 0, jobs remain: repeat the command with this cursor
   granted next = {};  ///< the workers for which jobs are now reserved

@@ -178,7 +178,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Adds a job as `push` does, with pauses between its attempts or with an id of the caller.
   struct enqueue {
     using reply = enqueued;
-    using message_id = library_message<2, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     Key key = {};
     Payload payload = {};
@@ -195,7 +195,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Ends a claim, and makes its job failed without further attempts.
   struct fail {
     using reply = job_reply;
-    using message_id = library_message<3, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     Key key = {};
     fencing_token token = {};
@@ -206,7 +206,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Ends a claim without counting its attempt. The job is ready after `delay`.
   struct put_back {
     using reply = job_reply;
-    using message_id = library_message<4, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     Key key = {};
     fencing_token token = {};
@@ -222,7 +222,7 @@ template <class Payload, class Key> struct queue_requests {
   };
 
   struct claims {
-    using message_id = library_message<5, Payload, Key>;
+    using message_tag = library_message;
     std::vector<claimed_job> jobs = {};
     bool waits = false;
     granted next = {}; ///< the workers that get the jobs which the caller has not taken
@@ -234,7 +234,7 @@ template <class Payload, class Key> struct queue_requests {
   /// From version 3 on, a job whose claim has once expired is the only job of its batch.
   struct claim_many {
     using reply = claims;
-    using message_id = library_message<6, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     std::vector<Key> keys = {}; ///< the queues, with the highest priority first
     holder_id worker = {};
@@ -250,7 +250,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Acknowledges several claims. The reply counts those that had not ended.
   struct acknowledge_many {
     using reply = jobs_changed;
-    using message_id = library_message<7, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     Key key = {};
     std::vector<fencing_token> tokens = {};
@@ -260,7 +260,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Ends all waits and claims of a `claim_many`, as `withdraw` does.
   struct withdraw_many {
     using reply = granted;
-    using message_id = library_message<8, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     std::vector<Key> keys = {};
     holder_id worker = {};
@@ -271,7 +271,7 @@ template <class Payload, class Key> struct queue_requests {
   /// first step stay.
   struct purge {
     using reply = jobs_changed;
-    using message_id = library_message<9, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     Key key = {};
     std::optional<job_state> state = {}; ///< absent: all jobs, and all unique ids
@@ -282,7 +282,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Revives up to `batch_jobs_max` failed jobs.
   struct revive_all {
     using reply = jobs_changed;
-    using message_id = library_message<10, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     Key key = {};
     job_id cursor = {}; ///< from the reply to the previous step
@@ -292,7 +292,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Returns the jobs that a worker has claimed, for example after `reply_too_large`.
   struct claimed_by {
     using reply = claims;
-    using message_id = library_message<11, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     std::vector<Key> keys = {};
     holder_id worker = {};
@@ -311,7 +311,7 @@ template <class Payload, class Key> struct queue_requests {
   };
 
   struct details_page {
-    using message_id = library_message<12, Payload, Key>;
+    using message_tag = library_message;
     std::vector<job_details> jobs = {};
     bool more = false;
     template <class Archive> void serialize(Archive& archive) { archive(jobs, more); }
@@ -320,7 +320,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Returns jobs as `list` does, with their unique ids and the reasons for their failures.
   struct list_details {
     using reply = details_page;
-    using message_id = library_message<13, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     Key key = {};
     job_state state = job_state::failed;
@@ -337,7 +337,7 @@ template <class Payload, class Key> struct queue_requests {
   };
 
   struct summaries {
-    using message_id = library_message<14, Payload, Key>;
+    using message_tag = library_message;
     std::vector<summary> queues = {};
     bool more = false; ///< further queues follow the last one
     template <class Archive> void serialize(Archive& archive) { archive(queues, more); }
@@ -346,7 +346,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Returns the queues in the order of their keys, beginning after the key `after`.
   struct list_queues {
     using reply = summaries;
-    using message_id = library_message<15, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{2};
     static constexpr bool idle_ticks = false; ///< see `queue::needs_ticks`
     std::optional<Key> after = {};
@@ -357,7 +357,7 @@ template <class Payload, class Key> struct queue_requests {
   // -- version 3. Its queries also work in earlier versions ---------------------------------------
 
   struct enqueued_unique {
-    using message_id = library_message<20, Payload, Key>;
+    using message_tag = library_message;
     job_id id = {};      ///< of the new job, or of the earlier job with the same unique id
     bool is_new = false; ///< false: the unique id is taken, and nothing has changed
     granted next = {};   ///< the worker for which the job is reserved
@@ -369,7 +369,7 @@ template <class Payload, class Key> struct queue_requests {
   /// after that event, and has no unique id from then on.
   struct enqueue_unique {
     using reply = enqueued_unique;
-    using message_id = library_message<21, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{3};
     enqueue what = {};
     unique_until until = unique_until::done;
@@ -380,7 +380,7 @@ template <class Payload, class Key> struct queue_requests {
   /// false if the queue was already in that state.
   struct set_paused {
     using reply = job_reply;
-    using message_id = library_message<22, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{3};
     static constexpr bool has_no_condition = true;
     Key key = {};
@@ -389,7 +389,7 @@ template <class Payload, class Key> struct queue_requests {
   };
 
   struct queue_description {
-    using message_id = library_message<23, Payload, Key>;
+    using message_tag = library_message;
     Key key = {};
     queue_counts counts = {};
     interval ready_age{0}; ///< time for which the next job to be claimed has been ready
@@ -401,7 +401,7 @@ template <class Payload, class Key> struct queue_requests {
 
   struct describe_queue {
     using reply = queue_description;
-    using message_id = library_message<24, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{3};
     static constexpr bool idle_ticks = false; ///< see `queue::needs_ticks`
     Key key = {};
@@ -409,7 +409,7 @@ template <class Payload, class Key> struct queue_requests {
   };
 
   struct queue_descriptions {
-    using message_id = library_message<25, Payload, Key>;
+    using message_tag = library_message;
     std::vector<queue_description> queues = {};
     bool more = false; ///< further queues follow the last one
     template <class Archive> void serialize(Archive& archive) { archive(queues, more); }
@@ -418,7 +418,7 @@ template <class Payload, class Key> struct queue_requests {
   /// Returns the queues as `list_queues` does, with their pauses.
   struct describe_queues {
     using reply = queue_descriptions;
-    using message_id = library_message<26, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{3};
     static constexpr bool idle_ticks = false; ///< see `queue::needs_ticks`
     std::optional<Key> after = {};
@@ -427,14 +427,14 @@ template <class Payload, class Key> struct queue_requests {
   };
 
   struct job_description {
-    using message_id = library_message<27, Payload, Key>;
+    using message_tag = library_message;
     std::optional<job_state> state = {}; ///< absent: the job is done or erased
     template <class Archive> void serialize(Archive& archive) { archive(state); }
   };
 
   struct describe_job {
     using reply = job_description;
-    using message_id = library_message<28, Payload, Key>;
+    using message_tag = library_message;
     static constexpr structure_version since{3};
     Key key = {};
     job_id id = {};

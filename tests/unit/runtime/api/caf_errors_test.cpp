@@ -28,4 +28,11 @@ TEST_CASE_FIXTURE(config, "an error of CAF's own leaves the outcome open") {
   CHECK_FALSE(why.detail.empty());
 }
 
+TEST_CASE_FIXTURE(config, "CAF prints the code of an error, and its detail") {
+  CHECK(caf::to_string(caf::error{errc::overloaded}).contains("overloaded"));
+  const auto text = caf::to_string(as_caf_error({errc::outcome_unknown, "no reply"}));
+  CHECK(text.contains("outcome_unknown"));
+  CHECK(text.contains("no reply"));
+}
+
 } // namespace caf_errors_test

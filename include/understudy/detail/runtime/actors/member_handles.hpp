@@ -96,12 +96,8 @@ struct forwarder_control {
 
 } // namespace understudy
 
-UNDERSTUDY_MESSAGES_FROM(understudy_core, ::understudy::detail::core_message_ids,
-                         understudy::core_control)
-UNDERSTUDY_MESSAGES_FROM(understudy_monitor, ::understudy::detail::monitor_message_ids,
-                         understudy::monitor_control)
-UNDERSTUDY_MESSAGES_FROM(understudy_forwarder, ::understudy::detail::forwarder_message_ids,
-                         understudy::forwarder_control)
+UNDERSTUDY_LIBRARY_MESSAGES(understudy::core_control, understudy::monitor_control,
+                            understudy::forwarder_control)
 
 namespace understudy {
 

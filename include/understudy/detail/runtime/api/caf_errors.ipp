@@ -11,13 +11,16 @@
 namespace understudy {
 
 UNDERSTUDY_SEAM caf::error as_caf_error(const failure& why) {
-  auto context = caf::make_message(why.detail, why.leader.value, why.application_code,
-                                   why.public_text, std::to_underlying(why.cause), why.version,
-                                   std::to_underlying(why.status));
+  const auto context = [&](auto... more) {
+    return caf::make_message(why.detail, why.leader.value, why.application_code, why.public_text,
+                             std::to_underlying(why.cause), why.version,
+                             std::to_underlying(why.status), std::move(more)...);
+  };
 #if UNDERSTUDY_CAF_1
-  return caf::error{why.code, std::move(context)};
-#else
-  return {static_cast<std::uint8_t>(why.code), detail::error_category, std::move(context)};
+  return caf::error{why.code, context()};
+#else // CAF 0.17 prints only the number of a code
+  return {static_cast<std::uint8_t>(why.code), detail::error_category,
+          context(std::string{to_string(why.code)})};
 #endif
 }
 

@@ -42,9 +42,6 @@ namespace understudy_messages {
 
 template <class T> struct type_tag {};
 
-template <class T, class... Ts>
-concept is_one_of = (std::is_same_v<T, Ts> || ...);
-
 /// Chosen for types that are in no list. Each list declares a better match for its types.
 std::false_type listed(...);
 

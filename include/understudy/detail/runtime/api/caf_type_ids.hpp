@@ -2,104 +2,172 @@
 #pragma once
 
 /// \file
-/// Declares each `library_message` to CAF, for any template arguments.
+/// Declares types to CAF as messages that stay in their process.
 ///
-/// On CAF 1.x, a program may list single requests of a structure in `UNDERSTUDY_MESSAGES_OF`. That
-/// list must stay complete when a later release adds requests.
+/// CAF 1.x needs an id of 16 bits for each type. No constant is unique across files, because a file
+/// cannot see the lists of the other files. So the program assigns these ids before `main`.
 
 #include <understudy/api/caf_version.hpp>
+#include <understudy/core/type_list.hpp>
 #include <understudy/detail/base/core/tools/library_message.hpp>
+#include <understudy/detail/runtime/api/caf_type_names.hpp>
 
-#include <cstdint>
-#include <cstdio>
-#include <cstdlib>
+#include <concepts>
 #include <map>
+#include <string>
 #include <string_view>
 #include <type_traits>
 #include <typeindex>
 #include <typeinfo>
 
-namespace understudy {
+namespace understudy::detail {
 
-namespace detail {
+template <class... Ts> struct message_list : type_list<Ts...> {
+  template <class... Us> constexpr message_list<Ts..., Us...> operator+(message_list<Us...>) const {
+    return {};
+  }
+};
 
-/// Returns a text that contains the names of `Ts`.
-template <class... Ts> constexpr const char* text_with() {
-  return static_cast<const char*>(__PRETTY_FUNCTION__);
+/// Joins lists in groups, because clang limits a fold expression to 256 operands.
+template <class... Lists> constexpr auto joined_messages(Lists... all) {
+  if constexpr (sizeof...(Lists) <= 256)
+    return (message_list<>{} + ... + all);
+  else
+    return [](auto a, auto b, auto c, auto d, auto e, auto f, auto g, auto h, auto... rest) {
+      return joined_messages(a + b + c + d + e + f + g + h, rest...);
+    }(all...);
 }
 
-} // namespace detail
-
-/// The block of type ids for the library's messages with these template arguments, from 0 to 397.
-/// If a program on CAF 1.x reports at startup that two ids are equal, specialize it for one
-/// structure.
-template <class... Arguments>
-inline constexpr std::uint16_t message_block
-    = static_cast<std::uint16_t>(detail::hash_of(detail::text_with<Arguments...>()) % 398);
-
-} // namespace understudy
+} // namespace understudy::detail
 
 #if UNDERSTUDY_CAF_1
 
 namespace understudy::detail {
 
-/// The ids lie above those of `first_message_id`.
-template <std::uint16_t Number, class... Arguments>
-constexpr std::size_t type_id_of(library_message<Number, Arguments...>) {
-  return std::size_t{52'768} + message_block<Arguments...> * library_messages_max + Number;
-}
-
-/// Ends the program if two types have one id, or one type has two ids. CAF would mix up messages.
-inline void claim_type_id(std::size_t id, std::type_index type, const char* name) {
-  static std::map<std::size_t, std::type_index> types;
-  static std::map<std::type_index, std::size_t> ids;
-  const char* trouble = nullptr;
-  if (types.try_emplace(id, type).first->second != type)
-    trouble = "is taken: rename its list, or specialize message_block if it has a message_id";
-  if (ids.try_emplace(type, id).first->second != id)
-    trouble = "differs between files: give them the same UNDERSTUDY_MESSAGES_OF, in one order";
-  if (!trouble)
-    return;
-  std::fprintf(stderr, "understudy: the CAF type id of %s %s\n", name, trouble);
-  std::abort();
-}
-
-/// A program that uses this variable registers `T` before `main`.
-template <class T, std::size_t Id>
-inline const bool is_registered = []() noexcept {
-  claim_type_id(Id, typeid(T), text_with<T>());
-  const auto meta = caf::detail::make_meta_object<T>(text_with<T>());
-  caf::detail::set_global_meta_objects(static_cast<caf::type_id_t>(Id), {&meta, 1});
+/// Returns true if `T` has an id so far. Each `Place` in a program asks the compiler again.
+template <class Place, class T>
+constexpr auto has_type_id(int) -> decltype(sizeof(caf::type_id<T>), true) {
   return true;
-}();
+}
+template <class Place, class T> constexpr bool has_type_id(long) {
+  return std::is_arithmetic_v<T>;
+}
 
-template <class T, std::size_t Id> struct registered_id {
-  static constexpr caf::type_id_t value
-      = (static_cast<void>(&is_registered<T, Id>), static_cast<caf::type_id_t>(Id));
+template <class Place, class... Ts> constexpr auto without_ids(type_list<Ts...>) {
+  return joined_messages(
+      std::conditional_t<has_type_id<Place, Ts>(0), message_list<>, message_list<Ts>>{}...);
+}
+
+/// The types of `List` that have no id so far.
+template <class List> using undeclared = decltype(without_ids<message_list<List>>(List{}));
+
+/// Assigned ids descend from here, far above the ids that an application assigns by hand.
+inline constexpr caf::type_id_t highest_assigned_id = 32'767;
+
+/// Describes `T` as a message that CAF cannot serialize. `allowed_unsafe_message_type` would also
+/// keep CAF from serializing a field of that type in the application's own messages.
+template <class T> [[nodiscard]] caf::detail::meta_object local_meta_object() {
+  namespace usual = caf::detail::default_function;
+  const auto refuse = [](auto& inspector, auto*) {
+    inspector.emplace_error(caf::sec::unsafe_type);
+    return false;
+  };
+  const auto print = [](std::string& to, [[maybe_unused]] const void* value) {
+    if constexpr (requires(const T& what) { to += to_string(what); })
+      to += to_string(*static_cast<const T*>(value));
+    else
+      to += caf::type_name_v<T>;
+  };
+  return {.type_name = caf::type_name_v<T>,
+          .padded_size = caf::detail::padded_size_v<T>,
+          .simple_size = sizeof(T),
+          .destroy = usual::destroy<T>,
+          .default_construct = usual::default_construct<T>,
+          .copy_construct = usual::copy_construct<T>,
+          .move_construct = usual::move_construct<T>,
+          .save_binary = refuse,
+          .load_binary = refuse,
+          .save = refuse,
+          .load = refuse,
+          .stringify = print};
+}
+
+/// Returns the id of `type`, and registers a new type with CAF. Shared libraries share the table.
+[[nodiscard, gnu::visibility("default")]] inline caf::type_id_t
+assign_type_id(std::type_index type, const caf::detail::meta_object& meta) {
+  static std::map<std::type_index, caf::type_id_t> ids;
+  const auto [entry, is_new] = ids.try_emplace(type, highest_assigned_id);
+  auto& id = entry->second;
+  if (is_new) {
+    while (caf::detail::global_meta_object_or_null(id))
+      --id;
+    caf::detail::set_global_meta_objects(id, {&meta, 1});
+  }
+  return id;
+}
+
+/// Converts to the id of `T`.
+template <class T> struct assigned_id {
+  operator caf::type_id_t() const {
+    static_cast<void>(&is_assigned_before_main);
+    static const auto id = assign_type_id(typeid(T), local_meta_object<T>());
+    return id;
+  }
+
+  /// CAF's table of types must be complete before its threads start.
+  static const bool is_assigned_before_main;
 };
 
-template <class T> struct registered_name {
-  static constexpr std::string_view value = text_with<T>();
+template <class T>
+const bool assigned_id<T>::is_assigned_before_main = assigned_id{} != caf::invalid_type_id;
+
+template <class T> struct local_type_id {
+  static constexpr assigned_id<T> value{};
+};
+
+template <class T> struct local_type_name {
+  static constexpr std::string_view value = name_of_type<T>();
 };
 
 } // namespace understudy::detail
 
-template <understudy::detail::declared_by_library T>
-struct caf::type_id<T> : understudy::detail::registered_id<T, understudy::detail::type_id_of(
-                                                                  typename T::message_id{})> {};
+template <class T>
+  requires std::derived_from<caf::type_id<T>, understudy::detail::local_type_id<T>>
+constexpr understudy::detail::assigned_id<T> caf::type_id_v<T>{};
 
-template <understudy::detail::declared_by_library T>
-struct caf::type_name<T> : understudy::detail::registered_name<T> {};
-
-template <understudy::detail::declared_by_library T>
-struct caf::allowed_unsafe_message_type<T> : std::true_type {};
+/// Declares each type `T` that meets a condition.
+#define UNDERSTUDY_MESSAGES_IF(...)                                                                \
+  template <class T>                                                                               \
+    requires(__VA_ARGS__)                                                                          \
+  struct caf::type_id<T> : ::understudy::detail::local_type_id<T> {};                              \
+  template <class T>                                                                               \
+    requires(__VA_ARGS__)                                                                          \
+  struct caf::type_name<T> : ::understudy::detail::local_type_name<T> {};
 
 #else
 
-namespace understudy_messages {
+namespace understudy::detail {
 
-template <understudy::detail::declared_by_library T> std::true_type listed(type_tag<T>);
+template <class List> using undeclared = List;
 
-} // namespace understudy_messages
+} // namespace understudy::detail
+
+#define UNDERSTUDY_MESSAGES_IF(...)                                                                \
+  namespace understudy_messages {                                                                  \
+  template <class T>                                                                               \
+    requires(__VA_ARGS__)                                                                          \
+  std::true_type listed(type_tag<T>);                                                              \
+  }
 
 #endif
+
+/// Declares the types of a `type_list` of the library. Applications use UNDERSTUDY_MESSAGES_OF.
+#define UNDERSTUDY_MESSAGES_IN(...)                                                                \
+  UNDERSTUDY_MESSAGES_IF(::understudy::is_listed<T, ::understudy::detail::undeclared<__VA_ARGS__>>)
+
+#define UNDERSTUDY_LIBRARY_MESSAGES(...)                                                           \
+  UNDERSTUDY_MESSAGES_IN(::understudy::type_list<__VA_ARGS__>)
+
+// A program may list single requests of a structure in `UNDERSTUDY_MESSAGES_OF`. That list must
+// stay complete when a later release adds requests.
+UNDERSTUDY_MESSAGES_IF(::understudy::detail::declared_by_library<T>)

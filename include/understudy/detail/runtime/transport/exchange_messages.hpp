@@ -19,13 +19,6 @@
 
 namespace understudy {
 
-namespace detail {
-
-/// The library's second block of type ids on CAF 1.x, after that of actors/shell/message_types.hpp.
-inline constexpr std::uint16_t transport_message_ids = 19'500;
-
-} // namespace detail
-
 /// A frame that a link passes to the exchange for sending.
 struct outgoing_frame {
   protocol::endpoint to = {};
@@ -56,5 +49,4 @@ struct exchange_news {
 
 } // namespace understudy
 
-UNDERSTUDY_MESSAGES_FROM(understudy_transport, ::understudy::detail::transport_message_ids,
-                         understudy::exchange_news)
+UNDERSTUDY_LIBRARY_MESSAGES(understudy::exchange_news)
