@@ -50,7 +50,7 @@ public:
       if (left >= 10)
         low_.erase(sku);
       else if (low_.insert(sku).second)
-        send(alarm_, running_low{sku});
+        understudy::send_from(this, alarm_, running_low{sku});
   }
 
 private:
@@ -72,7 +72,7 @@ int main() {
   if (!warehouse)
     return std::cerr << warehouse.error() << '\n', 1;
   caf::scoped_actor self{system};
-  self->send(warehouse->keeper(), tell_me{self});
+  understudy::send_from(self, warehouse->keeper(), tell_me{self});
 
   for (const auto& sale :
        {inventory::move{"apples", 40}, inventory::move{"pears", 12}, inventory::move{"pears", -4}})
@@ -80,7 +80,7 @@ int main() {
       return std::cerr << left.error() << '\n', 1;
 
   self->receive([](const running_low& what) { std::cout << what.sku << " run low, "; });
-  self->request(warehouse->keeper(), 10s, count_articles{})
+  understudy::ask(self, warehouse->keeper(), 10s, count_articles{})
       .receive([](std::size_t count) { std::cout << count << " articles are kept\n"; },
                [](const caf::error& e) { std::cerr << understudy::as_failure(e) << '\n'; });
 }

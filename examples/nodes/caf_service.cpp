@@ -29,20 +29,11 @@ struct shop_config : understudy::networked_config {
   shop_config() { understudy::add_service_options(*this); }
 };
 
-#if UNDERSTUDY_CAF_1
 void supplier(caf::event_based_actor* self, const understudy::machine_actor<inventory>& shop) {
-  self->mail(inventory::restock{"apple", 3})
-      .request(shop, std::chrono::seconds{30})
+  understudy::ask(self, shop, std::chrono::seconds{30}, inventory::restock{"apple", 3})
       .then([](int) {},
             [](const caf::error& why) { std::cerr << understudy::as_failure(why) << '\n'; });
 }
-#else
-void supplier(caf::event_based_actor* self, const understudy::machine_actor<inventory>& shop) {
-  self->request(shop, std::chrono::seconds{30}, inventory::restock{"apple", 3})
-      .then([](int) {},
-            [](const caf::error& why) { std::cerr << understudy::as_failure(why) << '\n'; });
-}
-#endif
 
 caf::behavior reporter(caf::event_based_actor* self,
                        const understudy::machine_actor<inventory>& shop) {

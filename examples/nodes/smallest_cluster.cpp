@@ -53,7 +53,7 @@ int main() {
   // Any actor can send them as messages, and receives the replies.
   caf::scoped_actor self{system};
   int pears = 0;
-  self->request(second->actor(), 10s, inventory::restock{"pear", 5})
+  understudy::ask(self, second->actor(), 10s, inventory::restock{"pear", 5})
       .receive([&](int count) { pears = count; },
                [&](const caf::error& e) { std::cerr << understudy::as_failure(e) << '\n'; });
 

@@ -55,16 +55,16 @@ struct tick {};
 UNDERSTUDY_MESSAGES_OF(bank_messages, st::mailboxes, account, tick)
 
 caf::behavior customer(caf::event_based_actor* self, const st::named_client& names) {
-  self->send(self, tick{});
+  us::send_to_self(self, 0s, tick{});
   return {[=, dice = std::mt19937{std::random_device{}()}](tick) mutable {
     const auto any_account = [&] { return std::to_string(dice() % 50); };
     const account::transfer order{any_account(), static_cast<int>(1 + dice() % 100)};
-    self->request(names.actor<account>(any_account()), 1min, order)
+    us::ask(self, names.actor<account>(any_account()), 1min, order)
         .then([](std::int64_t id) { std::osyncstream{std::cerr} << "transfer " << id << '\n'; },
               [](const caf::error& why) {
                 std::osyncstream{std::cerr} << us::as_failure(why) << '\n';
               });
-    self->delayed_send(self, 20ms, tick{});
+    us::send_to_self(self, 20ms, tick{});
   }};
 }
 

@@ -73,19 +73,20 @@ caf::behavior visitor(caf::event_based_actor* self, const understudy::node<shop>
                       const understudy::data_reader<shop>& reader) {
   const auto next = [self](const auto&... outcome) {
     say(outcome...);
-    self->delayed_send(self, 50ms, tick{});
+    understudy::send_to_self(self, 50ms, tick{});
   };
   const auto logged_in = [=](const structures::written&) { next("logs in"); };
   const auto ordered = [=](structures::job_id id) {
     id.value == 0 ? next("orders too fast") : next("orders job ", id.value);
   };
   const auto failed = [=](const caf::error& why) { next("failed: ", understudy::as_failure(why)); };
-  self->send(self, tick{});
+  understudy::send_to_self(self, 0s, tick{});
   return {[=, logins = node.member<sessions>().actor()](tick) {
     if (reader.view().member<sessions>()->find("cookie"))
-      self->request(node.actor(), 30s, shop::order{"cookie"}).then(ordered, failed);
+      understudy::ask(self, node.actor(), 30s, shop::order{"cookie"}).then(ordered, failed);
     else
-      self->request(logins, 30s, session_map::put{.key = "cookie", .value = "ann", .ttl = 30min})
+      understudy::ask(self, logins, 30s,
+                      session_map::put{.key = "cookie", .value = "ann", .ttl = 30min})
           .then(logged_in, failed);
   }};
 }
@@ -98,20 +99,20 @@ void worker(caf::event_based_actor* self, const structures::queue_client<>::gate
     worker(self, claims);
   };
   const structures::work_request<> next{.keys = {"work"}, .lease = 3s};
-  self->request(claims, caf::infinite, next).then(run, complain);
+  understudy::ask(self, claims, caf::infinite, next).then(run, complain);
 }
 
 /// Runs in one process. The token guards its command, and `is_held` guards its outside effect.
 caf::behavior scheduler(caf::event_based_actor* self, const understudy::machine_actor<shop>& data,
                         const structures::singleton_lease& lease) {
-  self->send(self, tick{});
+  understudy::send_to_self(self, 0s, tick{});
   return {[=](tick) {
-    self->delayed_send(self, 500ms, tick{});
+    understudy::send_to_self(self, 500ms, tick{});
     const auto announce = [=](structures::job_id id) {
       if (lease.is_held())
         say("plans job ", id.value, " with token ", lease.token().value);
     };
-    self->request(data, 30s, shop::plan_report{lease.token()}).then(announce, complain);
+    understudy::ask(self, data, 30s, shop::plan_report{lease.token()}).then(announce, complain);
   }};
 }
 

@@ -53,7 +53,7 @@ caf::behavior serve(caf::event_based_actor*, const structures::named<cart>& me) 
 }
 
 void visitor(caf::event_based_actor* self, const structures::named_client& names) {
-  self->request(names.actor<cart>("42"), 2min, cart::add{"tea"})
+  understudy::ask(self, names.actor<cart>("42"), 2min, cart::add{"tea"})
       .then([](int count) { std::cout << count << " in the cart\n"; },
             [](const caf::error& why) { std::cerr << understudy::as_failure(why) << '\n'; });
 }

@@ -131,6 +131,8 @@ foreach(source IN LISTS sources)
     string(MAKE_C_IDENTIFIER released_${name} target)
     understudy_example(${target} "${released}/${source}"
       understudy_public_code understudy::compiled_testing)
+    # The examples of that release call `send` and `request`, which CAF 1.x deprecates.
+    target_compile_options(${target} PRIVATE -Wno-deprecated-declarations)
     add_dependencies(stage_released ${target})
   endif()
 endforeach()

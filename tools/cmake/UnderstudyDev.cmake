@@ -99,7 +99,4 @@ endif()
 function(understudy_program target library)
   understudy_reuse_code(${target} ${library})
   target_link_libraries(${target} PRIVATE understudy_dev)
-  if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1) # only `send` and `request` exist in both
-    target_compile_options(${target} PRIVATE -Wno-deprecated-declarations)
-  endif()
 endfunction()

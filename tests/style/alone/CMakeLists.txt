@@ -80,9 +80,6 @@ understudy_alone(service_alone understudy::service UNDERSTUDY_COMPILED
   BASES api/public_messages.hpp wire/codec.hpp core/time.hpp)
 
 set(CMAKE_COMPILE_WARNING_AS_ERROR ON) # a missing inline function causes only a warning
-if(UnderstudyCAF_VERSION VERSION_GREATER_EQUAL 1) # as in understudy_program
-  add_compile_options(-Wno-deprecated-declarations)
-endif()
 set(top ${understudy_inline_headers} ${understudy_http_headers} ${understudy_service_headers})
 list(FILTER top EXCLUDE REGEX "^understudy/(engine|.*/)")
 set(folder "${PROJECT_SOURCE_DIR}/examples")

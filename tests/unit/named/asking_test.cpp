@@ -512,7 +512,7 @@ TEST_CASE_FIXTURE(on_node, "a plain CAF message of a named actor can use a clien
   const auto serve = [this](caf::event_based_actor* actor, const self& me) {
     const auto on_add = [me](const add& what) { return me.state().cents += what.cents; };
     const auto on_hurry = [actor](hurry) {
-      caf::anon_send(caf::actor_cast<caf::actor>(actor), std::string{"bob"});
+      understudy::post_from_outside(understudy::forget_type(actor), std::string{"bob"});
       return 0;
     };
     const auto pay = [this](const std::string& to) {
