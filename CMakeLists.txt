@@ -42,14 +42,19 @@ include(UnderstudyRooms)
 
 # --- Dependencies -----------------------------------------------------------------------------
 
-find_package(Threads REQUIRED)
-find_package(cereal 1.3 REQUIRED)
-find_package(tl-expected REQUIRED)
-find_package(UnderstudyXxhash REQUIRED)
-find_package(OpenSSL 3.0 REQUIRED)
+include(UnderstudyLibraries)
+understudy_find_basics()
 if(UNDERSTUDY_CAF)
-  find_package(UnderstudyCAF REQUIRED)
-  find_package(toml11 REQUIRED)
+  understudy_find(libtoml11-dev toml11)
+  find_package(UnderstudyCAF QUIET)
+  if(UnderstudyCAF_FOUND)
+    message(STATUS "CAF ${UnderstudyCAF_VERSION} from ${UnderstudyCAF_ORIGIN}")
+  else()
+    string(APPEND understudy_missing "\n  ${UnderstudyCAF_PROBLEM}")
+  endif()
+endif()
+if(understudy_missing)
+  message(FATAL_ERROR "understudy needs these libraries:${understudy_missing}")
 endif()
 
 # --- Targets ----------------------------------------------------------------------------------
@@ -62,7 +67,7 @@ target_compile_features(understudy_pure INTERFACE cxx_std_23)
 list(TRANSFORM understudy_pure_headers PREPEND include/ OUTPUT_VARIABLE files)
 target_sources(understudy_pure INTERFACE FILE_SET HEADERS BASE_DIRS include FILES ${files})
 target_link_libraries(understudy_pure INTERFACE
-  cereal::cereal tl::expected understudy::xxhash OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+  cereal::cereal understudy::xxhash OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
 # The whole library: understudy::pure and the actors that run it.
 if(UNDERSTUDY_CAF)

@@ -12,9 +12,11 @@
 #   UnderstudyCAF_INCLUDE_DIRS  without generator expressions
 #   UnderstudyCAF_ORIGIN        a human-readable location
 #   UnderstudyCAF_FINGERPRINT   tells builds apart that report the same version
+#   UnderstudyCAF_PROBLEM       the reason why no CAF was found
 #
 # Supports CAF 0.17, which Debian and Ubuntu ship without a CMake package, and 1.x, which has a
-# package. 0.18 and 0.19 are unsupported, because their interface was transitional.
+# package. 0.18 and 0.19 are unsupported, because their interface was transitional. CAF's main
+# branch is unsupported too. It reports the version 1.1.0, so one of its headers identifies it.
 
 # Sets `out` to CAF's version, or to "" if no header has it. 0.17 has a number in caf/config.hpp.
 # Later releases have a text in the generated caf/detail/build_config.hpp. The number in that file
@@ -84,7 +86,7 @@ if(_ucaf_root)
   set(_ucaf_where PATHS "${_ucaf_root}" NO_DEFAULT_PATH)
 endif()
 
-set(_ucaf_reason "")
+set(UnderstudyCAF_PROBLEM "")
 set(UnderstudyCAF_ORIGIN "")
 set(UnderstudyCAF_INCLUDE_DIRS "")
 set(UnderstudyCAF_VERSION "")
@@ -93,19 +95,19 @@ if(TARGET CAF::core AND TARGET CAF::io)
   set(UnderstudyCAF_ORIGIN "the targets CAF::core and CAF::io of this build")
 elseif(CAF_DIR AND NOT EXISTS "${CAF_DIR}/CAFConfig.cmake"
        AND NOT EXISTS "${CAF_DIR}/caf-config.cmake") # find_package would search elsewhere
-  set(_ucaf_reason "CAF_DIR names ${CAF_DIR}, which lacks CAFConfig.cmake")
+  set(UnderstudyCAF_PROBLEM "CAF_DIR names ${CAF_DIR}, which lacks CAFConfig.cmake")
 else()
   find_package(CAF CONFIG QUIET ${_ucaf_where})
   if(TARGET CAF::core AND TARGET CAF::io)
     set(UnderstudyCAF_ORIGIN "the package in ${CAF_DIR}")
   elseif(CAF_DIR)
-    set(_ucaf_reason "the package in ${CAF_DIR} lacks CAF::core or CAF::io")
+    set(UnderstudyCAF_PROBLEM "the package in ${CAF_DIR} lacks CAF::core or CAF::io")
   endif()
 endif()
 
 if(UnderstudyCAF_ORIGIN)
   _ucaf_read_include_dirs(UnderstudyCAF_INCLUDE_DIRS)
-elseif(NOT _ucaf_reason)
+elseif(NOT UnderstudyCAF_PROBLEM)
   # Bypasses the cache, so that a changed CAF_ROOT replaces all paths of the former CAF.
   find_path(UnderstudyCAF_INCLUDE_DIR caf/config.hpp ${_ucaf_where} PATH_SUFFIXES include NO_CACHE)
   foreach(_ucaf_part IN ITEMS core io)
@@ -116,15 +118,21 @@ elseif(NOT _ucaf_reason)
     string(REGEX REPLACE "/$" "" UnderstudyCAF_INCLUDE_DIRS "${UnderstudyCAF_INCLUDE_DIR}")
     set(UnderstudyCAF_ORIGIN "${UnderstudyCAF_INCLUDE_DIRS} and ${UnderstudyCAF_core_LIBRARY}")
   elseif(_ucaf_root)
-    set(_ucaf_reason "CAF_ROOT names ${_ucaf_root}, which lacks CAF's headers, caf_core or caf_io")
+    set(UnderstudyCAF_PROBLEM
+      "CAF_ROOT names ${_ucaf_root}, which lacks CAF's headers, caf_core or caf_io")
   else()
-    set(_ucaf_reason "CAF is missing (Debian: libcaf-dev). CAF_ROOT may name a prefix that has it")
+    set(UnderstudyCAF_PROBLEM "CAF (Debian: libcaf-dev). CAF_ROOT may name a prefix that has it")
   endif()
 endif()
 
 if(UnderstudyCAF_ORIGIN)
   _ucaf_read_version("${UnderstudyCAF_INCLUDE_DIRS}" UnderstudyCAF_VERSION)
   _ucaf_read_fingerprint("${UnderstudyCAF_INCLUDE_DIRS}" UnderstudyCAF_FINGERPRINT)
+  foreach(_ucaf_dir IN LISTS UnderstudyCAF_INCLUDE_DIRS)
+    if(EXISTS "${_ucaf_dir}/caf/caf_deprecated.hpp")
+      set(UnderstudyCAF_VERSION "from its main branch")
+    endif()
+  endforeach()
   if(UnderstudyCAF_VERSION MATCHES "^(0\\.17|1)\\.")
     if(NOT UnderstudyCAF_FIND_QUIETLY)
       message(STATUS "CAF ${UnderstudyCAF_VERSION} from ${UnderstudyCAF_ORIGIN}")
@@ -134,7 +142,7 @@ if(UnderstudyCAF_ORIGIN)
     if(NOT UnderstudyCAF_VERSION)
       set(UnderstudyCAF_VERSION "of an unknown version")
     endif()
-    string(CONCAT _ucaf_reason "CAF 0.17 or 1.x is needed, and this is CAF "
+    string(CONCAT UnderstudyCAF_PROBLEM "CAF 0.17 or 1.x is needed, and this is CAF "
       "${UnderstudyCAF_VERSION}: ${UnderstudyCAF_ORIGIN}. CAF_ROOT may name another prefix")
     set(UnderstudyCAF_ORIGIN "")
     unset(CAF_DIR CACHE) # it would override that prefix
@@ -144,7 +152,7 @@ endif()
 include(FindPackageHandleStandardArgs)
 find_package_handle_standard_args(UnderstudyCAF
   REQUIRED_VARS UnderstudyCAF_ORIGIN UnderstudyCAF_INCLUDE_DIRS
-  REASON_FAILURE_MESSAGE "${_ucaf_reason}")
+  REASON_FAILURE_MESSAGE "${UnderstudyCAF_PROBLEM}")
 
 if(UnderstudyCAF_FOUND AND NOT TARGET understudy::caf)
   set(THREADS_PREFER_PTHREAD_FLAG ON)

@@ -28,6 +28,7 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/FindUnderstudyCAF.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindUnderstudyBoost.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/FindUnderstudyXxhash.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/UnderstudyLibraries.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/UnderstudyPrecompile.cmake"
   DESTINATION "${_package_dir}")
 
