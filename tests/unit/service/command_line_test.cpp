@@ -426,8 +426,8 @@ TEST_CASE("the environment variables of CAF 1.x change no option") {
   CHECK(got.options.node.name == "host");
   CHECK(got.options.node.directory.empty());
 
-  const auto dump = read({"--found", "--in-memory", "--dump-config"});
-  CHECK(dump.text.contains("max-threads"));
+  const auto dump = read({"--found", "--in-memory", "--name=anna", "--dump-config"});
+  CHECK(dump.text.contains("anna"));
   CHECK_FALSE(dump.text.contains("other"));
   CHECK(read({"--long-help"}).text.contains("max-threads"));
 }

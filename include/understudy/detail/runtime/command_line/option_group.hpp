@@ -136,13 +136,13 @@ settings_in(const caf::actor_system_config& config) {
   return all;
 }
 
-/// Prints CAF's text for `--long-help` or `--dump-config`. The `parse` of CAF 1.x would first read
-/// an environment variable for each option.
-inline void print_caf_text(caf::actor_system_config& config) {
+/// Lets CAF act on its options: it prints the text of `--long-help` or `--dump-config`, and CAF
+/// 0.17 converts its older keys. The `parse` of CAF 1.x would also read a variable for each option.
+inline void run_caf(caf::actor_system_config& config) {
 #if UNDERSTUDY_CAF_1
   if (caf::get_or(config, "long-help", false))
     std::cout << declared_in(config).help_text(false) << '\n';
-  else
+  else if (caf::get_or(config, "dump-config", false))
     config.print_content();
   std::cout.flush();
 #else

@@ -68,6 +68,7 @@ public:
     const auto preset = settings_in(config);
     for (const auto& [path, is_for_caf] : files_)
       read_file(path, is_for_caf, true);
+    run_caf(config);
     read_group(config, preset);
     for (const auto& one : for_caf_)
       pass_to_caf(one);
@@ -77,7 +78,7 @@ public:
       return {};
     if (apply(); !errors.empty())
       return one_failure(errors);
-    print_caf_text(config);
+    run_caf(config);
     return fail(errc::stopped, "the program has only printed a text");
   }
 
