@@ -109,7 +109,7 @@ struct agent {
   using blocking = commands<block>;
 
   task<> handle(await, const named<agent>& me) {
-    co_await me.async_query<event>("gig", event::owner{});
+    static_cast<void>(co_await me.async_query<event>("gig", event::owner{}));
     notes.assign(70'000, 'x');
   }
   void handle(block) { notes.assign(70'000, 'x'); }
@@ -144,7 +144,7 @@ struct usher {
 
   task<> handle(await what, const named<usher>& me) {
     auto& own = guests[what.seat];
-    co_await me.async_query<event>("gig", event::owner{});
+    static_cast<void>(co_await me.async_query<event>("gig", event::owner{}));
     ++own.visits;
     if (what.refuses)
       refuse("the hall is closed");

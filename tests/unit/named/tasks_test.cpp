@@ -295,7 +295,7 @@ TEST_CASE_FIXTURE(on_bench, "the handlers of a behavior can be tasks") {
       co_return what.cents == 0 ? throw refusal{"nothing to pay"} : *paid;
     };
     return me.behavior(on_pay, [me](counter_desk::tip) -> task<> {
-      co_await me.async_request<till>("bob", till::add{});
+      static_cast<void>(co_await me.async_request<till>("bob", till::add{}));
     });
   };
   REQUIRE(bench.host({kind<counter_desk>(serve), kind<till>(script{})}));

@@ -44,9 +44,7 @@ template <class... Cs>
   [[maybe_unused]] const auto is_unmet = [&]<class C>(std::type_identity<C>) {
     if constexpr (has_condition<C>)
       if (tag == list_traits<commands<Cs...>>::template position<C>)
-        return decode_reply<C>(reply)
-            .transform([](const C::reply& one) { return one.is_unmet_condition; })
-            .value_or(false);
+        return decode_reply<C>(reply).transform(&C::reply::is_unmet_condition).value_or(false);
     return false;
   };
   return (is_unmet(std::type_identity<Cs>{}) || ...);
