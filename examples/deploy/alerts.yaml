@@ -64,7 +64,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} differs from {{ $labels.peer }} in entries {{ $labels.first }} to {{ $labels.last }}. Save both, and replace the wrong node."
 
-      ## The leader has contact with fewer voters than the cluster should have.
+      ## The leader has contact with fewer voters than the nodes and `max_voters` allow.
       - alert: UnderstudyTooFewVoters
         expr: job:understudy_voters:wanted - job:understudy_voters_in_contact:max > 0
         for: 2m

@@ -12,6 +12,7 @@
 #include <understudy/detail/runtime/api/call_slot.hpp>
 #include <understudy/status/events.hpp>
 
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <sstream>
@@ -48,8 +49,9 @@ struct member_request {
 
 } // namespace detail
 
-/// Returns the text of `operator<<`. CAF prints an event with it.
-[[nodiscard]] inline std::string to_string(const node_event& event) {
+/// Returns the text of `operator<<`. CAF prints an event with it. An application's own function
+/// takes precedence.
+[[nodiscard]] std::string to_string(const std::same_as<node_event> auto& event) {
   std::ostringstream text;
   text << event;
   return std::move(text).str();

@@ -36,7 +36,7 @@ enum class errc : std::uint8_t {
   /// `bootstrap` reached an existing cluster, or a cluster's only member met another cluster of its
   /// service. See `docs/reference/membership.md#restarts`.
   cluster_exists = 2,
-  /// Another node with `found` bootstraps the cluster. Wait for it.
+  /// Another node with the option `found` is creating the cluster. Wait for it.
   another_founder = 3,
   /// The peer or the directory belongs to another cluster.
   cluster_mismatch = 4,
@@ -53,8 +53,8 @@ enum class errc : std::uint8_t {
   ///
   /// Split the request, or raise the limit.
   too_large = 8,
-  /// Too many calls are open, a buffer or mailbox is full, or a burst leaves no time before the
-  /// deadline. Retry later, with fewer calls at once. See
+  /// Too many calls are open, a buffer or mailbox is full, an actor is paused, or a burst leaves no
+  /// time before the deadline. Retry later, with fewer calls at once. See
   /// `docs/operating/troubleshooting.md#bursts`.
   ///
   /// Wait for `retry_after`. A retry in your own session may need a new number.
@@ -65,7 +65,8 @@ enum class errc : std::uint8_t {
   not_leader = 11,
   /// The node or the wait was stopped. Use another node.
   stopped = 12,
-  /// The state machine or a gate refused the request, or a query or snapshot threw.
+  /// The state machine, a handler or your `call_gate` refused the request, or a query or snapshot
+  /// threw.
   rejected = 13,
   /// The state machine cannot apply an entry. See
   /// `docs/operating/rescue.md#all-commands-fail-with-machine_stopped`.
@@ -95,7 +96,7 @@ enum class errc : std::uint8_t {
   reply_too_large = 21,
   /// The node's data is older than the caller allows. Retry, or use another node.
   stale = 22,
-  /// The cluster's settings override this node's `rules`.
+  /// The cluster keeps its settings, which differ from this node's option `rules`.
   settings_differ = 23,
   /// A similar change is in progress, or old data is being opened. Retry after a pause.
   ///
@@ -125,7 +126,7 @@ enum class errc : std::uint8_t {
   /// The text has the position.
   storage_damaged = 32,
   /// Disk space or file descriptors ran out, or snapshots keep failing. See
-  /// `docs/operating/storage.md#snapshots-fail`.
+  /// `docs/operating/storage.md#the-disk-is-full`.
   storage_full = 33,
   /// A system call failed. The text names it.
   storage_failed = 34,

@@ -53,6 +53,12 @@ template <class Tag> struct identifier {
   template <class Archive> void serialize(Archive& archive) { archive(value); }
 };
 
+namespace detail {
+template <class T> inline constexpr bool is_id = false;
+template <class Tag> inline constexpr bool is_id<counter<Tag>> = true;
+template <class Tag> inline constexpr bool is_id<identifier<Tag>> = true;
+} // namespace detail
+
 /// Raft's term (§5.1): at most one leader in each. The first election is for term 1.
 using term_number = counter<struct term_tag>;
 
@@ -80,17 +86,12 @@ using ticket = identifier<struct ticket_tag>;
 
 } // namespace understudy
 
-/// Formats a counter as its number.
-template <class Tag> struct std::formatter<understudy::counter<Tag>> : formatter<std::uint64_t> {
-  auto format(understudy::counter<Tag> c, auto& context) const {
-    return formatter<std::uint64_t>::format(c.value, context);
-  }
-};
-
-/// Formats an id as its number.
-template <class Tag> struct std::formatter<understudy::identifier<Tag>> : formatter<std::uint64_t> {
-  auto format(understudy::identifier<Tag> i, auto& context) const {
-    return formatter<std::uint64_t>::format(i.value, context);
+/// Formats a counter or an id as its number. An application's own formatter takes precedence.
+template <class Id>
+  requires understudy::detail::is_id<Id>
+struct std::formatter<Id> : formatter<std::uint64_t> {
+  auto format(Id id, auto& context) const {
+    return formatter<std::uint64_t>::format(id.value, context);
   }
 };
 

@@ -320,7 +320,7 @@ struct table {
        "calls sent again, to the same leader or another one",
        [](status s) -> samples { return s.retries; }},
       {"understudy_reconciled_total{result}", counter, "calls",
-       "open calls settled through the log after this node took a seat or found a leader again",
+       "open calls whose outcome this node checked after it took a seat or found a leader again",
        [](status s) -> samples {
          return {{{"applied_before"}, s.reconciled.applied_before},
                  {{"applied_after"}, s.reconciled.applied_after},

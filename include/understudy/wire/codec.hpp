@@ -44,14 +44,18 @@ concept codable = std::is_empty_v<T>
                   || detail::plain_struct<T>;
 
 /// Writes an `expected` as a flag, followed by the value or the error.
-template <class T, class E> void save(output_archive& archive, const std::expected<T, E>& result) {
+template <class T, class E>
+  requires detail::plain_expected<T, E>
+void save(output_archive& archive, const std::expected<T, E>& result) {
   save(archive, result.has_value());
   if (!result)
     archive(result.error());
   else if constexpr (!std::is_void_v<T>)
     archive(*result);
 }
-template <class T, class E> void load(input_archive& archive, std::expected<T, E>& result) {
+template <class T, class E>
+  requires detail::plain_expected<T, E>
+void load(input_archive& archive, std::expected<T, E>& result) {
   bool has_value = false;
   load(archive, has_value);
   if (has_value) {

@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <set>
 #include <string>
 #include <utility>
@@ -42,6 +43,18 @@ template <class Inspector> bool inspect(Inspector& f, order& what) {
 }
 #endif
 
+/// A message of the application, with listed fields that have no `inspect`.
+struct parcel {
+  catalog::add command;
+  understudy::node_event event;
+};
+
+#if UNDERSTUDY_CAF_1
+template <class Inspector> bool inspect(Inspector& f, parcel& what) {
+  return f.object(what).fields(f.field("command", what.command), f.field("event", what.event));
+}
+#endif
+
 template <std::size_t N> struct numbered {};
 
 } // namespace caf_type_ids_test
@@ -55,6 +68,7 @@ UNDERSTUDY_MESSAGES_OF(overlapping_messages, caf_type_ids_test::numbered<2>,
 #if UNDERSTUDY_CAF_1
 CAF_BEGIN_TYPE_ID_BLOCK(caf_type_ids_test, caf::first_custom_type_id + 900)
 CAF_ADD_TYPE_ID(caf_type_ids_test, (caf_type_ids_test::order))
+CAF_ADD_TYPE_ID(caf_type_ids_test, (caf_type_ids_test::parcel))
 CAF_END_TYPE_ID_BLOCK(caf_type_ids_test)
 #endif
 
@@ -109,6 +123,22 @@ TEST_CASE_FIXTURE(config, "a message of the application may have fields of liste
   caf::json_writer json;
   REQUIRE(json.apply(order{{}, understudy::errc::overloaded}));
   CHECK(json.str().contains(R"("code": "overloaded")"));
+}
+
+TEST_CASE_FIXTURE(config, "a message with a listed field without inspect stays in its process") {
+  caf::init_global_meta_objects<caf::id_block::caf_type_ids_test>();
+  auto sent = caf::make_message(parcel{{"tea"}, {}});
+  CHECK(sent.get_as<parcel>(0).command.article == "tea");
+  caf::byte_buffer bytes;
+  caf::binary_serializer network{bytes};
+  CHECK_FALSE(network.apply(sent));
+  CHECK((network.get_error() == caf::sec::unsafe_type));
+}
+
+TEST_CASE_FIXTURE(config, "a handler may take a number that CAF maps to another type") {
+  caf::behavior handler{[](long long number) { return number + 1; }};
+  auto sent = caf::make_message(std::int64_t{1});
+  CHECK(handler(sent).value().get_as<std::int64_t>(0) == 2);
 }
 
 TEST_CASE_FIXTURE(config, "CAF refuses to serialize a listed type as a message of its own") {

@@ -324,7 +324,7 @@ void load(input_archive& archive, std::unordered_map<K, V, H, E, A>& items) {
 /// Writes the bytes of a `std::map` or a `std::set`. The parameter `Flat` makes this function a
 /// closer match than cereal's function for all maps.
 template <template <class...> class Flat, class... Ts>
-  requires detail::flat_container<Flat<Ts...>>
+  requires detail::flat_container<Flat<Ts...>> && (!detail::has_own_functions<Flat<Ts...>>)
 void save(output_archive& archive, const Flat<Ts...>& items) {
   if constexpr (requires { typename Flat<Ts...>::mapped_type; })
     detail::save_map(archive, items);
@@ -332,7 +332,7 @@ void save(output_archive& archive, const Flat<Ts...>& items) {
     detail::save_items(archive, items);
 }
 template <template <class...> class Flat, class... Ts>
-  requires detail::flat_container<Flat<Ts...>>
+  requires detail::flat_container<Flat<Ts...>> && (!detail::has_own_functions<Flat<Ts...>>)
 void load(input_archive& archive, Flat<Ts...>& items) {
   detail::load_flat(archive, items);
 }

@@ -195,7 +195,9 @@ private:
   }
 
   template <class T> void compound(const std::optional<T>&) { consists_of<T>(form::optional); }
-  template <class T, class E> void compound(const std::expected<T, E>&) {
+  template <class T, class E>
+    requires plain_expected<T, E>
+  void compound(const std::expected<T, E>&) {
     consists_of<expected_value<T>, E>(form::result);
     name_alternatives();
   }

@@ -9,6 +9,7 @@
 
 #include <understudy/core/errors.hpp>
 #include <understudy/detail/base/wire/data_bytes.hpp>
+#include <understudy/detail/base/wire/own_functions.hpp>
 #include <understudy/detail/base/wire/spelling.hpp>
 #include <understudy/wire/not_stored.hpp>
 #include <understudy/wire/plain_struct.hpp>
@@ -237,6 +238,10 @@ template <class T> consteval shape general_shape() {
     return with_keys<T>(shape_with<typename T::value_type>(shape_sort::list));
 }
 
+/// Our functions encode this `std::expected`. They always do so if its error is a `failure`.
+template <class T, class E>
+concept plain_expected = std::is_same_v<E, failure> || !has_own_functions<std::expected<T, E>>;
+
 /// The value of an `expected` in a layout and in JSON.
 template <class T> using expected_value = std::conditional_t<std::is_void_v<T>, std::monostate, T>;
 
@@ -260,6 +265,7 @@ inline constexpr shape shape_of<std::optional<T>> = shape_with<T>(shape_sort::op
 template <class... Ts>
 inline constexpr shape shape_of<std::variant<Ts...>> = shape_with<Ts...>(shape_sort::choice);
 template <class T, class E>
+  requires plain_expected<T, E>
 inline constexpr shape shape_of<std::expected<T, E>> = expected_shape<T, E>();
 template <class T, std::size_t Count>
   requires(Count > 0)

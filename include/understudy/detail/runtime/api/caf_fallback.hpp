@@ -67,6 +67,7 @@ inline constexpr bool can_encode = wire::codable<T> && (Plain || !wire::detail::
 template <bool P, class... Ts> inline constexpr bool can_encode_all = (can_encode<P, Ts> && ...);
 template <bool P> inline constexpr bool can_encode<P, void> = false;
 template <bool P, class T, class E>
+  requires wire::detail::plain_expected<T, E>
 inline constexpr bool can_encode<P, std::expected<T, E>>
     = (std::is_void_v<T> || can_encode<P, T>) && can_encode<P, E>;
 template <bool P, class T> inline constexpr bool can_encode<P, std::optional<T>> = can_encode<P, T>;

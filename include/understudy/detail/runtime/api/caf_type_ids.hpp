@@ -14,6 +14,7 @@
 
 #include <concepts>
 #include <map>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -98,7 +99,8 @@ assign_type_id(std::type_index type, const caf::detail::meta_object& meta) {
   static std::map<std::type_index, caf::type_id_t> ids;
   const auto [entry, is_new] = ids.try_emplace(type, highest_assigned_id);
   auto& id = entry->second;
-  if (is_new) {
+  // clang gives equal `typeid`s to types of one name in the unnamed namespaces of two files.
+  if (is_new || std::string_view{type.name()}.contains("_GLOBAL__N")) {
     while (caf::detail::global_meta_object_or_null(id))
       --id;
     caf::detail::set_global_meta_objects(id, {&meta, 1});
@@ -129,11 +131,33 @@ template <class T> struct local_type_name {
   static constexpr std::string_view value = name_of_type<T>();
 };
 
+template <class T>
+concept has_assigned_id = std::same_as<decltype(caf::type_id<T>::value), const assigned_id<T>>;
+
+/// Stands in for a listed type that CAF cannot take apart, as a field of an application's message.
+/// Every other `inspect` is a better match than the conversion to this class.
+struct unsafe_field {
+  template <has_assigned_id T>
+    requires(!std::is_empty_v<T> && !std::ranges::range<T>
+             && !requires { std::tuple_size<T>::value; })
+  unsafe_field(T&) {}
+};
+
 } // namespace understudy::detail
 
-template <class T>
-  requires std::derived_from<caf::type_id<T>, understudy::detail::local_type_id<T>>
+template <understudy::detail::has_assigned_id T>
 constexpr understudy::detail::assigned_id<T> caf::type_id_v<T>{};
+
+namespace caf {
+
+template <class Inspector>
+  requires(!std::same_as<Inspector, detail::stringification_inspector>)
+bool inspect(Inspector& f, understudy::detail::unsafe_field) {
+  f.emplace_error(sec::unsafe_type);
+  return false;
+}
+
+} // namespace caf
 
 /// Declares each type `T` that meets a condition.
 #define UNDERSTUDY_MESSAGES_IF(...)                                                                \

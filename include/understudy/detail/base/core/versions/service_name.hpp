@@ -42,7 +42,7 @@ inline constexpr std::size_t declared_name_bytes = [] {
 /// Returns the name of a type as written in its source. All compilers that share the Itanium ABI
 /// return the same text. A name that is too long ends in its digest.
 ///
-/// Clusters store such names, so `std::expected` appears under its former name `tl::expected`.
+/// Clusters store such names, so `understudy::expected` appears as a `tl::expected`.
 [[nodiscard]] UNDERSTUDY_SEAM std::string readable_name(const std::type_info& type);
 
 } // namespace detail

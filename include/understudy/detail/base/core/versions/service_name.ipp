@@ -14,6 +14,7 @@
 #include <span>
 #include <string>
 #include <typeinfo>
+#include <vector>
 
 namespace understudy::detail {
 
@@ -22,9 +23,21 @@ UNDERSTUDY_SEAM std::string readable_name(const std::type_info& type) {
   const std::unique_ptr<char, void (*)(void*)> text{
       abi::__cxa_demangle(type.name(), nullptr, nullptr, &problem), std::free};
   std::string name{text ? text.get() : type.name()};
-  for (std::size_t at = 0; (at = name.find("std::expected<", at)) != std::string::npos; ++at)
-    if (at == 0 || name[at - 1] == '<' || name[at - 1] == ' ')
-      name.replace(at, 3, "tl");
+  std::vector<std::size_t> open; // the brackets of the templates around `at`
+  for (std::size_t at = 0; at < name.size(); ++at) {
+    if (name[at] == '<')
+      open.push_back(at);
+    if (name[at] != '>' || open.empty())
+      continue;
+    const auto head = std::string_view{name}.substr(0, open.back());
+    const auto start = head.find_last_of("< ") + 1;
+    if (head.substr(start) == "std::expected"
+        && std::string_view{name}.substr(0, at).ends_with(", understudy::failure")) {
+      name.replace(start, 3, "tl");
+      --at;
+    }
+    open.pop_back();
+  }
   if (name.size() <= service_name_bytes_max)
     return name;
   std::array<char, 17> digits{'#'};
