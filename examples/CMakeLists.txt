@@ -72,9 +72,14 @@ if(TARGET node)
 endif()
 
 # The package must start on systems whose libstdc++ is older than the compiler's.
+# A shared CAF 1.x needs the compiler's libstdc++ anyway, and crashes beside a static copy.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -static-libstdc++ UNDERSTUDY_HAS_STATIC_LIBSTDCXX)
-foreach(name IN ITEMS node nodectl)
+set(self_contained nodectl)
+if(UnderstudyCAF_VERSION VERSION_LESS 1)
+  list(APPEND self_contained node)
+endif()
+foreach(name IN LISTS self_contained)
   if(TARGET ${name} AND UNDERSTUDY_HAS_STATIC_LIBSTDCXX AND NOT UNDERSTUDY_SANITIZE)
     target_link_options(${name} PRIVATE -static-libstdc++)
   endif()

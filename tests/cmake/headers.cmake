@@ -51,8 +51,9 @@ if(UNDERSTUDY_CAF)
     understudy_test(headers.light_${name} "${CMAKE_CXX_COMPILER}" -std=c++23 -x c++ -M
       ${caf_flags} -DUNDERSTUDY_COMPILED "-I${PROJECT_SOURCE_DIR}/include"
       "${PROJECT_SOURCE_DIR}/include/understudy/${name}.hpp")
+    # clang also lists the file that `__has_include` finds, which is CAF's inspector_access.hpp.
     set_tests_properties(headers.light_${name} PROPERTIES
-      FAIL_REGULAR_EXPRESSION "/caf/;/boost/;/nlohmann/;/openssl/;/toml[.]hpp")
+      FAIL_REGULAR_EXPRESSION "/caf/(config|fwd)[.]hpp;/boost/;/nlohmann/;/openssl/;/toml[.]hpp")
   endforeach()
 
   # The names of unused structures would collide with a program's own names.
