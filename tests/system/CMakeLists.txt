@@ -6,7 +6,7 @@ set(tests "${PROJECT_SOURCE_DIR}/tests")
 add_custom_target(system_tests)
 add_dependencies(system_tests
   stage_first stage_processes stage_manual stage_places stage_load stage_released stage_packages
-  stage_browser)
+  stage_long stage_browser)
 cmake_language(DEFER CALL understudy_check_tests)
 
 include(applications.cmake)
