@@ -8,6 +8,7 @@
 #include <understudy/core/time.hpp>
 #include <understudy/detail/cluster/protocol/endpoint.hpp>
 #include <understudy/detail/cluster/protocol/frame.hpp>
+#include <understudy/detail/runtime/api/caf_type_ids.hpp>
 #include <understudy/detail/runtime/transport/dialer.hpp>
 
 #include <cstdint>
